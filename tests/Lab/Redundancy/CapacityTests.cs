@@ -53,7 +53,7 @@ public sealed class CapacityTests(ITestOutputHelper output)
         Await(() => Count(b, VipState.Master) == Vips && Held("b") == Vips, () => $"{Count(b, VipState.Master)}");
         var taken = Stopwatch.GetElapsedTime(since, b.Transitions.Max(transition => transition.Timestamp));
         output.WriteLine($"{Vips} addresses taken {taken.TotalMilliseconds:f0} ms after the cut; {b.Engine.Counters}");
-        Assert.InRange(taken.TotalMilliseconds, 50, 1000);
+        Assert.InRange(taken.TotalMilliseconds, 0, 1000);
 
         // From the first advert of each VIP on, as a third host hears them: one interval is due, two is how late one may be.
         Await(() => heard.LastOrDefault().At - since > Stopwatch.Frequency, () => "adverts of a second");

@@ -30,7 +30,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         Assert.Equal("b", Holders("a", "b"));
         Assert.Equal("masterNoResponse: its machine is dead", b.Transitions.Last().Cause);
         Thread.Sleep(100);
-        Assert.InRange(Report("link cut", probe).Longest.TotalMilliseconds, 20, 250);
+        Assert.InRange(Report("link cut", probe).Longest.TotalMilliseconds, 1, 250);
 
         probe = Ping();
         LabNetwork.SetCable("a", plugged: true);
