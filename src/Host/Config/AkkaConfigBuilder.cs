@@ -20,8 +20,11 @@ internal static class AkkaConfigBuilder
               loggers = ["HaActors.Host.Logging.AkkaLogger, haactors"]
               log-dead-letters = off
               log-dead-letters-during-shutdown = off
-              # 10 wake-ups a second of an idle node instead of 100; nothing that is fast waits for an actor's timer.
-              scheduler.tick-duration = 100ms
+              # What repeats on an idle node has a multiple of 250 ms for its interval, so that four wake-ups a second serve all of it.
+              scheduler {
+                implementation = "HaActors.Host.Timers.SleepingScheduler, haactors"
+                tick-duration = 50ms
+              }
               actor {
                 provider = cluster
                 serializers { ha = "HaActors.Actors.Serialization.ClusterMessageSerializer, HaActors.Actors" }
@@ -43,7 +46,8 @@ internal static class AkkaConfigBuilder
                 seed-nodes = []
                 retry-unsuccessful-join-after = 200ms
                 gossip-interval = 250ms
-                leader-actions-interval = 100ms
+                leader-actions-interval = 250ms
+                unreachable-nodes-reaper-interval = 500ms
                 roles = [{{HoconText.Quote(NodeView.RolePrefix + node.Name)}}]
                 log-info = off
                 # Silence for one interval and acceptable-pause, not more: Akka's default adds a margin that uneven heartbeats after a start stretch by seconds.

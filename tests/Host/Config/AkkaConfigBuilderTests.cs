@@ -1,6 +1,8 @@
 using Akka.Configuration;
+using HaActors.Actors;
 using HaActors.Actors.Cluster;
 using HaActors.Host.Config;
+using HaActors.Host.Timers;
 
 namespace HaActors.Host.Tests.Config;
 
@@ -35,6 +37,17 @@ public sealed class AkkaConfigBuilderTests
         Assert.Equal(TimeSpan.FromSeconds(4), config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause"));
         Assert.Equal(TimeSpan.FromSeconds(7), config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
         Assert.Equal(typeof(Downing), Type.GetType(config.GetString("akka.cluster.downing-provider-class")));
+    }
+
+    [Fact]
+    public void Timers_of_an_idle_node_share_four_wake_ups_a_second()
+    {
+        var (config, timings) = (Built(""), new NodeTimings());
+        string[] keys = ["gossip-interval", "leader-actions-interval", "unreachable-nodes-reaper-interval", "failure-detector.heartbeat-interval"];
+        Assert.Equal(typeof(SleepingScheduler), Type.GetType(config.GetString("akka.scheduler.implementation")));
+        Assert.All(
+            [.. keys.Select(key => config.GetTimeSpan($"akka.cluster.{key}")), timings.ReportInterval, timings.StickInterval, timings.LimitInterval, timings.CountersInterval],
+            interval => Assert.Equal(0, interval.TotalMilliseconds % 250));
     }
 
     [Fact]
