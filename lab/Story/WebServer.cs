@@ -1,7 +1,6 @@
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace HaActors.Lab.Story;
 
@@ -10,8 +9,8 @@ internal static class WebServer
 {
     public static int Run(string host, string[] endpoints)
     {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore();
         // Connections that tests hold in the middle of a request.
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromMinutes(10));
         builder.WebHost.UseUrls(endpoints.Select(endpoint => $"http://{endpoint}").ToArray());

@@ -1,0 +1,27 @@
+using HaActors.Lab.Network;
+
+namespace HaActors.Lab.Tests;
+
+/// <summary>A service begins in the machine's root folder, and a node that is started by hand anywhere.</summary>
+public sealed class WorkingDirectoryTests
+{
+    [SkippableFact]
+    public void Node_with_pages_neither_watches_folders_nor_obeys_settings_of_other_programs()
+    {
+        using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
+        File.WriteAllText(Path.Combine(LabNetwork.StateFolder, "appsettings.json"), """{ "Kestrel": { "Endpoints": { "other": { "Url": "http://127.0.0.1:9555" } } } }""");
+        File.WriteAllText(Programs.SharedConfig, "");
+        using var node = new LabNode("a", "10.77.0.11", Programs.Folder);
+        node.WriteConfig(Programs.SharedConfig);
+
+        node.Start("env", "--chdir", LabNetwork.StateFolder);
+        LabFixture.Until(() => node.Show("node").Count == 1, TimeSpan.FromMinutes(1), "its pages answer");
+
+        var listening = Programs.RunIn("a", "ss", "-Hltn").Output;
+        Assert.Contains($":{LabNode.PagesPort} ", listening);
+        Assert.DoesNotContain(":9555 ", listening);
+        var open = Shell.Try("ls", "-l", $"/proc/{node.ProcessId}/fd").Output;
+        Assert.Contains("socket:", open);
+        Assert.DoesNotContain("inotify", open);
+    }
+}
