@@ -3,25 +3,6 @@ using System.Text;
 
 namespace HaActors.Host.Config;
 
-/// <summary>A configuration as one text, every include expanded in place, with the origin of each of its lines.</summary>
-/// <param name="Lines">File and line number of each line of <paramref name="Text"/>.</param>
-/// <param name="Errors">Includes that could not be expanded. Nobody may act on the text when there are any.</param>
-internal sealed record ConfigText(string Text, ImmutableArray<string> Lines, ImmutableArray<ConfigError> Errors)
-{
-    /// <summary>The keys of the text in their order, each with the index of its line.</summary>
-    public IEnumerable<(HoconStatement Key, int Line)> Statements()
-    {
-        var line = 0;
-        var at = 0;
-        foreach (var key in HoconScanner.Scan(Text))
-        {
-            line += Text.AsSpan(at, key.Start - at).Count('\n');
-            at = key.Start;
-            yield return (key, Math.Min(line, Lines.Length - 1));
-        }
-    }
-}
-
 /// <summary>
 /// Reads a configuration file and what it includes. A relative include is looked for beside the file that includes it; a
 /// missing file or a cycle is an error. Later statements override earlier ones, as the HOCON specification has it: the
@@ -107,7 +88,7 @@ internal sealed class ConfigLoader
     private void Expand(string file, string full, string content)
     {
         var done = 0;
-        foreach (var include in HoconScanner.Scan(content).Where(s => s.Include is not null))
+        foreach (var include in HoconScanner.Includes(content))
         {
             AppendText(file, content, done, include.Start);
             done = include.End;
@@ -127,11 +108,11 @@ internal sealed class ConfigLoader
 
     private void AppendText(string file, string content, int start, int end)
     {
-        var line = LineAt(content, start);
+        var (shown, line) = (Shown(file), LineAt(content, start));
         foreach (var part in content[start..end].Split('\n'))
         {
             _text.Append(part).Append('\n');
-            _lines.Add($"{Shown(file)}:{line++}");
+            _lines.Add($"{shown}:{line++}");
         }
     }
 

@@ -7,8 +7,9 @@ namespace HaActors.Host.Config;
 internal sealed class ConfigReading
 {
     private readonly List<ConfigError> _errors = [];
-    private readonly Dictionary<string, ConfigValue?> _found = [];
+    private readonly List<Section> _sections = [];
     private readonly List<WrittenValue> _contents = [];
+    private ILookup<string, ConfigValue?>? _found;
 
     /// <summary>Of the node's configuration file; empty: the text stands in none.</summary>
     public string Folder { get; init; } = "";
@@ -22,7 +23,10 @@ internal sealed class ConfigReading
     public ImmutableArray<ConfigError> Errors => [.. _errors.Distinct()];
 
     /// <summary>Paths of all keys asked for.</summary>
-    public IReadOnlyCollection<string> Keys => _found.Keys;
+    public IEnumerable<string> Keys => Asked.Select(asked => asked.Path).Distinct();
+
+    // Only errors need these paths, and a large site has a hundred thousand of them.
+    private IEnumerable<(string Path, ConfigValue? Value)> Asked => _sections.SelectMany(section => section.Asked);
 
     /// <param name="path">Of the value that names the file, or a folder with it.</param>
     public void NoteContent(string path, string fingerprint, string file) =>
@@ -42,11 +46,11 @@ internal sealed class ConfigReading
         }
     }
 
-    /// <param name="found">The value that counts for the key, which may stand in a block of defaults; null: there is none.</param>
-    public void NoteRead(string path, ConfigValue? found) => _found[path] = found;
+    /// <summary>A section was asked for its first key.</summary>
+    public void NoteRead(Section section) => _sections.Add(section);
 
-    /// <summary>The value that counted for a key; null: there was none, or nobody asked.</summary>
-    public ConfigValue? Found(string path) => _found.GetValueOrDefault(path);
+    /// <summary>Once all is read: the value that counted for a key, which may stand in a block of defaults; null: there was none, or nobody asked.</summary>
+    public ConfigValue? Found(string path) => (_found ??= Asked.ToLookup(asked => asked.Path, asked => asked.Value))[path].LastOrDefault();
 
     /// <param name="value">As written: secrets do not get into the error.</param>
     public void Fail(string path, string? value, string rule, string source) =>

@@ -34,7 +34,7 @@ internal static class ConfigTree
     /// <summary>Parses; errors of syntax and unknown environment variables go to <paramref name="errors"/>, and the result is null.</summary>
     public static ConfigObject? Parse(ConfigText text, ICollection<ConfigError> errors)
     {
-        if (HoconScanner.NestsTooDeep(text.Text))
+        if (text.NestsTooDeep)
         {
             errors.Add(new ConfigError("", null, $"not HOCON that can be read: nested deeper than {HoconScanner.MaxDepth} levels", text.Lines[0]));
             return null;
@@ -44,7 +44,7 @@ internal static class ConfigTree
         {
             // An empty text is an empty configuration, but the parser refuses it.
             var root = HoconConfigurationFactory.ParseString(string.IsNullOrWhiteSpace(text.Text) ? "{}" : text.Text).Root;
-            var tree = (ConfigObject)new Builder(text, errors).Build(root, "", []);
+            var tree = (ConfigObject)new Builder(text.Lines.FirstOrDefault(""), errors).Build(root, "", Origin.Of(text));
             return errors.Count == 0 ? tree : null;
         }
         catch (Exception e) when (e is HoconException or HoconParserException or FormatException or InvalidCastException)
@@ -57,36 +57,49 @@ internal static class ConfigTree
         }
     }
 
-    private sealed class Builder
+    /// <summary>Where a key was written last, and the same of the keys below it.</summary>
+    private sealed class Origin
     {
-        private readonly Dictionary<string, string> _sources = [];
-        private readonly string _start;
-        private readonly ICollection<ConfigError> _errors;
+        private Dictionary<string, Origin>? _below;
 
-        public Builder(ConfigText text, ICollection<ConfigError> errors)
+        public string? Source { get; private set; }
+
+        /// <summary>Of the root.</summary>
+        public static Origin Of(ConfigText text)
         {
-            _errors = errors;
-            _start = text.Lines.Length == 0 ? "" : text.Lines[0];
-            foreach (var (key, line) in text.Statements())
+            var root = new Origin();
+            foreach (var (statement, line) in text.Statements())
             {
-                for (var depth = 1; depth <= key.Path.Length; depth++)
-                    _sources[string.Join('\0', key.Path.Take(depth))] = text.Lines[line];
+                var origin = root;
+                foreach (var key in statement.Path)
+                {
+                    origin = origin.Below(key) ?? ((origin._below ??= [])[key] = new Origin());
+                    origin.Source = text.Lines[line];
+                }
             }
+
+            return root;
         }
 
-        public ConfigValue Build(HoconValue value, string path, ImmutableArray<string> keys)
+        public Origin? Below(string key) => _below?.GetValueOrDefault(key);
+    }
+
+    /// <param name="start">The source of what has none of its own.</param>
+    private sealed class Builder(string start, ICollection<ConfigError> errors)
+    {
+        public ConfigValue Build(HoconValue value, string path, Origin? origin)
         {
-            var source = _sources.GetValueOrDefault(string.Join('\0', keys), _start);
+            var source = origin?.Source ?? start;
             return value.Type switch
             {
                 HoconType.Object => new ConfigObject(path, source,
                 [
                     .. value.GetObject()
                         .Where(f => !IsNull(f.Value.Value))
-                        .Select(f => KeyValuePair.Create(f.Key, Build(f.Value.Value, Join(path, f.Key), keys.Add(f.Key)))),
+                        .Select(f => KeyValuePair.Create(f.Key, Build(f.Value.Value, Join(path, f.Key), origin?.Below(f.Key)))),
                 ]),
                 HoconType.Array => new ConfigList(path, source,
-                    [.. value.GetArray().Select((item, i) => Build(item, $"{path}[{i}]", keys))]),
+                    [.. value.GetArray().Select((item, i) => Build(item, $"{path}[{i}]", origin))]),
                 HoconType.Empty => new ConfigScalar(path, source, ""),
                 _ => new ConfigScalar(path, source, Readable(value.GetString() ?? "", path, source)),
             };
@@ -96,7 +109,7 @@ internal static class ConfigTree
         private string Readable(string text, string path, string source)
         {
             if (text.Contains(LikelyCause.Unreadable))
-                _errors.Add(new ConfigError(path, null, "has letters that are not UTF-8: save the file as UTF-8", source));
+                errors.Add(new ConfigError(path, null, "has letters that are not UTF-8: save the file as UTF-8", source));
             return text;
         }
 

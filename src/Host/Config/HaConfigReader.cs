@@ -9,7 +9,7 @@ namespace HaActors.Host.Config;
 /// <param name="Keys">Paths of all keys that were asked for.</param>
 /// <param name="Written">What the file and its includes say, a row a value.</param>
 public sealed record ConfigResult(
-    HostSettings? Settings, ImmutableArray<ConfigError> Errors, IReadOnlyCollection<string> Keys, ImmutableArray<WrittenValue> Written);
+    HostSettings? Settings, ImmutableArray<ConfigError> Errors, IEnumerable<string> Keys, ImmutableArray<WrittenValue> Written);
 
 /// <summary>Turns a configuration file into settings, or into everything that is wrong with it.</summary>
 public sealed class HaConfigReader(Interfaces interfaces, string hostName)

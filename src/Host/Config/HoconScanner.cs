@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 
 namespace HaActors.Host.Config;
 
@@ -23,20 +24,25 @@ internal sealed class HoconScanner
     /// <summary>Deepest nesting that is followed; real configurations have about five levels. Hocon 2.0.4 ends the process at some thousands.</summary>
     public const int MaxDepth = 100;
 
+    private const string Include = "include";
+
     private readonly string _text;
     private readonly Stack<ImmutableArray<string>> _objects = new([[]]);
-    private readonly ImmutableArray<HoconStatement>.Builder _found = ImmutableArray.CreateBuilder<HoconStatement>();
+    private readonly List<HoconStatement> _found = [];
+    private readonly StringBuilder _word = new();
     private int _at;
-    private bool _tooDeep;
 
     private HoconScanner(string text) => _text = text;
 
-    public static ImmutableArray<HoconStatement> Scan(string text) => Run(text)._found.ToImmutable();
+    public IReadOnlyList<HoconStatement> Statements => _found;
 
     /// <summary>Whether objects, lists or the elements of a key are nested deeper than <see cref="MaxDepth"/>.</summary>
-    public static bool NestsTooDeep(string text) => Run(text)._tooDeep;
+    public bool NestsTooDeep { get; private set; }
 
-    private static HoconScanner Run(string text)
+    public static IEnumerable<HoconStatement> Includes(string text) =>
+        text.Contains(Include, StringComparison.Ordinal) ? Scan(text).Statements.Where(statement => statement.Include is not null) : [];
+
+    public static HoconScanner Scan(string text)
     {
         var scanner = new HoconScanner(text);
         while (scanner._at < text.Length)
@@ -78,16 +84,15 @@ internal sealed class HoconScanner
     private void GiveUpBeyond(int depth)
     {
         if (depth > MaxDepth)
-            (_tooDeep, _at) = (true, _text.Length);
+            (NestsTooDeep, _at) = (true, _text.Length);
     }
 
     private bool TryInclude()
     {
-        const string Word = "include";
-        if (string.CompareOrdinal(_text, _at, Word, 0, Word.Length) != 0)
+        if (string.CompareOrdinal(_text, _at, Include, 0, Include.Length) != 0)
             return false;
         var start = _at;
-        _at += Word.Length;
+        _at += Include.Length;
         var wrapper = "";
         while (_at < _text.Length && Current is not ('"' or '\n' or '=' or ':' or '{'))
             wrapper += _text[_at++];
@@ -108,35 +113,35 @@ internal sealed class HoconScanner
     private void Key()
     {
         var start = _at;
-        var path = _objects.Peek().ToBuilder();
-        var word = "";
+        var path = _objects.Peek();
+        _word.Clear();
         var isPlain = true;
         while (_at < _text.Length && Current is not ('=' or ':' or '{' or '}' or '\n' or ','))
         {
             isPlain &= Current is not ('.' or '+');
             if (Current == '"')
-                word += Quoted();
+                _word.Append(Quoted());
             else if (Current == '.')
                 EndWord();
             else if (Current is ' ' or '\t' or '+')
                 _at++;
             else
-                word += _text[_at++];
+                _word.Append(_text[_at++]);
         }
 
         var end = _at;
-        path.Add(word);
+        path = path.Add(_word.ToString());
         if (Current is '=' or ':')
             _at++;
-        isPlain &= Value(path.ToImmutable());
-        _found.Add(new HoconStatement(path.ToImmutable(), start, end, null, isPlain));
+        isPlain &= Value(path);
+        _found.Add(new HoconStatement(path, start, end, null, isPlain));
 
         void EndWord()
         {
-            path.Add(word);
-            word = "";
+            path = path.Add(_word.ToString());
+            _word.Clear();
             _at++;
-            GiveUpBeyond(path.Count);
+            GiveUpBeyond(path.Length);
         }
     }
 

@@ -11,7 +11,7 @@ namespace HaActors.Host.Config;
 /// </summary>
 internal sealed class Section(ConfigReading reading, ConfigObject block, params ConfigObject?[] fallbacks)
 {
-    private readonly HashSet<string> _read = [];
+    private readonly List<string> _read = [];
 
     public ConfigReading Reading => reading;
 
@@ -19,15 +19,17 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
 
     public string Source => block.Source;
 
+    /// <summary>The keys that were asked for, with what was found.</summary>
+    public IEnumerable<(string Path, ConfigValue? Value)> Asked => _read.Select(key => (PathOf(key), ValueOf(key)));
+
     /// <summary>Finds a value without judging it; null: neither here nor in a fallback.</summary>
     public ConfigValue? Find(string key)
     {
-        _read.Add(key);
-        var found = block.Find(key);
-        for (var i = 0; found is null && i < fallbacks.Length; i++)
-            found = fallbacks[i]?.Find(key);
-        reading.NoteRead(PathOf(key), found);
-        return found;
+        if (_read.Count == 0)
+            reading.NoteRead(this);
+        if (!_read.Contains(key))
+            _read.Add(key);
+        return ValueOf(key);
     }
 
     /// <summary>The value if the block itself gives it, fallbacks aside.</summary>
@@ -165,6 +167,14 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
         ["no"] = false,
         ["off"] = false,
     };
+
+    private ConfigValue? ValueOf(string key)
+    {
+        var found = block.Find(key);
+        for (var i = 0; found is null && i < fallbacks.Length; i++)
+            found = fallbacks[i]?.Find(key);
+        return found;
+    }
 
     private Section Below(ConfigObject first, ConfigObject?[] second) => new(reading, first, [.. second, block, .. fallbacks]);
 

@@ -154,7 +154,7 @@ public sealed class ConfigLoaderTests : IDisposable
     [Fact]
     public void Scanner_finds_keys_of_nested_and_concatenated_objects()
     {
-        var found = HoconScanner.Scan("a { b.c = [1, { x = 2 }], \"d.e\" : ${a} { f = \"}\" } }\n{ g = 1 }");
+        var found = HoconScanner.Scan("a { b.c = [1, { x = 2 }], \"d.e\" : ${a} { f = \"}\" } }\n{ g = 1 }").Statements;
         Assert.Equal(["a", "a/b/c", "a/d.e", "a/d.e/f", "g"], found.Select(s => string.Join('/', s.Path)));
     }
 
