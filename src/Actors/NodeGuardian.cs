@@ -240,7 +240,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
         _reconfigureAsker = Sender;
         _startResult = null;
         Timers.CancelAll();
-        // Checks are by far the most actors: those of backends that stay as they are go on.
+        // There may be thousands of checks: those of backends that stay as they are go on.
         var keepsChecks = order.Next.ChangedBackends is not null && order.Next.Revision == _settings.Current.Revision + 1;
         var ending = Context.GetChildren().Where(child => !child.Equals(_events) && !child.Equals(_notify) && !(keepsChecks && child.Equals(_health))).ToHashSet();
         foreach (var child in ending)

@@ -13,7 +13,7 @@ namespace HaActors.Actors.Health;
 internal sealed class DutyRoster(ServiceSettings settings)
 {
     private readonly string _self = settings.Node.Name;
-    private readonly Dictionary<ServerName, HealthCheckActor.DutyChanged> _told = [];
+    private readonly Dictionary<ServerName, CheckDuty> _told = [];
     private readonly Dictionary<ServerName, ImmutableArray<string>> _probers = [];
     private readonly HashSet<ServerName> _known = [];
     private ImmutableArray<Checked> _servers = ServersOf(settings);
@@ -40,7 +40,7 @@ internal sealed class DutyRoster(ServiceSettings settings)
     }
 
     /// <summary>What is to be told to whom.</summary>
-    public IEnumerable<(ServerName Server, HealthCheckActor.DutyChanged Duty)> Changes(ClusterPicture picture)
+    public IEnumerable<(ServerName Server, CheckDuty Duty)> Changes(ClusterPicture picture)
     {
         // Those that vote by what they see: a node that nobody reaches probes for nobody.
         ImmutableArray<string> nodes = [.. picture.View.Nodes.Values.Where(node => node.IsUp && node.Reachable).Select(node => node.Name)];
@@ -50,12 +50,16 @@ internal sealed class DutyRoster(ServiceSettings settings)
             _probers.Clear();
         }
 
+        // As at a start: there is nobody to rely on, and no check thinks otherwise.
+        if (_told.Count == 0 && nodes.All(node => node == _self))
+            yield break;
+
         // Most servers of a large site are probed by all nodes, and pictures come several times a second.
         var undecided = _undecided ??= [.. _servers.Where(server => server.ProbedBy > 0 || !_known.Contains(server.Name))];
         foreach (var (name, address, probedBy) in undecided)
         {
             var duty = DutyOf(picture, name, address, probedBy);
-            if (_told.GetValueOrDefault(name) != duty)
+            if (_told.GetValueOrDefault(name, CheckDuty.Alone) != duty)
             {
                 _told[name] = duty;
                 yield return (name, duty);
@@ -63,14 +67,14 @@ internal sealed class DutyRoster(ServiceSettings settings)
         }
     }
 
-    private HealthCheckActor.DutyChanged DutyOf(ClusterPicture picture, ServerName server, string address, int count)
+    private CheckDuty DutyOf(ClusterPicture picture, ServerName server, string address, int count)
     {
         if (!_probers.TryGetValue(server, out var probers))
             _probers[server] = probers = ProbeDuty.Probers(server, _nodes, count);
 
         // A node that is no member yet sees nobody to rely on.
         var isOnDuty = count == 0 || !_nodes.Contains(_self) || probers.Contains(_self);
-        return new HealthCheckActor.DutyChanged(isOnDuty, ProbeDuty.Relied(picture, _self, server, address, probers));
+        return new CheckDuty(isOnDuty, ProbeDuty.Relied(picture, _self, server, address, probers));
     }
 
     private static ImmutableArray<Checked> ServersOf(ServiceSettings settings) =>

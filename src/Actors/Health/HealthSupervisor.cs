@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
@@ -8,7 +9,7 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// Owns a health-check actor per server of every checked backend and one per agent, says who is on duty, and passes the verdict on a server on to
+/// Owns a health-check actor per checked backend and an actor per agent, says who is on duty, and passes the verdict on a server on to
 /// those that track it. One per node, created by the guardian.
 /// </summary>
 public sealed class HealthSupervisor : ReceiveActor
@@ -22,8 +23,8 @@ public sealed class HealthSupervisor : ReceiveActor
 
     private readonly NodeServices _services;
     private readonly DutyRoster _roster;
-    private readonly Dictionary<ServerName, IActorRef> _checks = [];
-    private readonly Dictionary<ServerName, IActorRef> _agents = [];
+    private readonly Dictionary<string, IActorRef> _checks = [];        // by backend
+    private readonly Dictionary<IActorRef, string> _backends = [];      // of checks and agents
     private readonly HashSet<IActorRef> _ending = [];       // of backends that have changed
     private readonly HashSet<string> _changed = [];         // those, until all of them have ended
     private readonly ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
@@ -40,7 +41,7 @@ public sealed class HealthSupervisor : ReceiveActor
 
         Receive<HealthMessages.ServerChecked>(Checked);
         Receive<HealthMessages.AgentSaid>(said => Context.Parent.Tell(said));
-        Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(new ServerName(errors.Backend, errors.Server))?.Tell(errors));
+        Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Backend)?.Tell(errors));
         Receive<ClusterPicture>(SetDuties);
         Receive<HealthMessages.ReplaceBackends>(Replace);
         Receive<Terminated>(Ended);
@@ -59,12 +60,13 @@ public sealed class HealthSupervisor : ReceiveActor
                    from server in backend.Servers
                    let check = backend.CheckOf(server)
                    where check is not null
-                   select (backend, server, check)).ToList();
-        for (var i = 0; i < all.Count; i++)
+                   select new { backend, server, check }).ToList();
+        var first = 0;
+        foreach (var servers in all.GroupBy(each => each.backend.Name))
         {
-            var (backend, server, check) = all[i];
-            _checks[new ServerName(backend.Name, server.Name)] =
-                Child(HealthCheckActor.Props(backend, server, _services, StartOf(i, all.Count, check.Inter)), "", backend, server);
+            var starts = servers.Select((each, i) => new HealthCheckActor.Checked(each.server, StartOf(first + i, all.Count, each.check.Inter))).ToImmutableArray();
+            _checks[servers.Key] = Child(HealthCheckActor.Props(servers.First().backend, starts, _services), servers.Key);
+            first += starts.Length;
         }
 
         var asked = (from backend in backends
@@ -74,8 +76,7 @@ public sealed class HealthSupervisor : ReceiveActor
         for (var i = 0; i < asked.Count; i++)
         {
             var (backend, server, inter) = asked[i];
-            _agents[new ServerName(backend.Name, server.Name)] =
-                Child(AgentActor.Props(backend.Name, server, _services, StartOf(i, asked.Count, inter)), "agent-", backend, server);
+            Child(AgentActor.Props(backend.Name, server, _services, StartOf(i, asked.Count, inter)), backend.Name, $".agent-{server.Name}");
         }
     }
 
@@ -85,14 +86,12 @@ public sealed class HealthSupervisor : ReceiveActor
         _settings = order.Next;
         _roster.Replace(order.Next, changed);
         _changed.UnionWith(changed);
-        foreach (var children in new[] { _checks, _agents })
+        foreach (var (child, backend) in _backends.Where(each => changed.Contains(each.Value)))
         {
-            foreach (var (server, child) in children.Where(each => changed.Contains(each.Key.Backend)))
-            {
-                children.Remove(server);
-                _ending.Add(child);
-                Context.Stop(child);
-            }
+            _backends.Remove(child);
+            _checks.Remove(backend);
+            _ending.Add(child);
+            Context.Stop(child);
         }
 
         BeginAnew();
@@ -122,8 +121,13 @@ public sealed class HealthSupervisor : ReceiveActor
         return new CheckStart(spread * i / count, (i + 1.0) / count, HealthCounter.Initial);
     }
 
-    private static IActorRef Child(Props props, string prefix, BackendSettings backend, ServerSettings server) => Context.Watch(Context.ActorOf(
-        props, $"{prefix}{ChildSupervision.PathElement(backend.Name)}-{ChildSupervision.PathElement(server.Name)}"));
+    /// <param name="suffix">Of its name, behind that of its backend. Names of backends have no dots.</param>
+    private IActorRef Child(Props props, string backend, string suffix = "")
+    {
+        var child = Context.Watch(Context.ActorOf(props, ChildSupervision.PathElement(backend + suffix)));
+        _backends[child] = backend;
+        return child;
+    }
 
     private void Checked(HealthMessages.ServerChecked verdict)
     {
@@ -145,6 +149,6 @@ public sealed class HealthSupervisor : ReceiveActor
             return;
 
         foreach (var (server, duty) in _roster.Changes(picture))
-            _checks.GetValueOrDefault(server)?.Tell(duty);
+            _checks.GetValueOrDefault(server.Backend)?.Tell(new HealthCheckActor.DutyChanged(server.Server, duty));
     }
 }

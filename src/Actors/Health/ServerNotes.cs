@@ -7,21 +7,23 @@ namespace HaActors.Actors.Health;
 internal sealed class ServerNotes<T>
     where T : class
 {
-    private readonly ConcurrentDictionary<(string Backend, string Server), (string Address, T Note)> _notes = [];
+    private readonly ConcurrentDictionary<ServerName, Entry> _notes = [];
 
-    public void Remember(string backend, ServerSettings server, T note) => _notes[(backend, server.Name)] = (server.Address, note);
+    public void Remember(string backend, ServerSettings server, T note) => _notes[new ServerName(backend, server.Name)] = new Entry(server.Host, server.Port, note);
 
     /// <summary>Null: nothing is known of the server.</summary>
-    public T? Recall(string backend, string server) => _notes.GetValueOrDefault((backend, server)).Note;
+    public T? Recall(string backend, string server) => _notes.TryGetValue(new ServerName(backend, server), out var known) ? known.Note : null;
 
     /// <summary>Forgets all but these, and what was known of one that stood at another address.</summary>
     public void Keep(IEnumerable<(BackendSettings Backend, ServerSettings Server)> servers)
     {
-        var kept = servers.ToDictionary(each => (each.Backend.Name, each.Server.Name), each => each.Server.Address);
+        var kept = servers.ToDictionary(each => new ServerName(each.Backend.Name, each.Server.Name), each => each.Server);
         foreach (var (server, known) in _notes)
         {
-            if (kept.GetValueOrDefault(server) != known.Address)
+            if (!kept.TryGetValue(server, out var now) || (now.Host, now.Port) != (known.Host, known.Port))
                 _notes.TryRemove(server, out _);
         }
     }
+
+    private sealed record Entry(string Host, int Port, T Note);
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Messages;
@@ -28,7 +27,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     private readonly ServerAdmin _admin;
     private readonly ServerTimes _times;
     private readonly bool _isNew;
-    private ImmutableDictionary<string, HealthMessages.ServerChecked> _checks = ImmutableDictionary<string, HealthMessages.ServerChecked>.Empty;
+    private readonly Dictionary<string, HealthMessages.ServerChecked> _checks = [];
     private IDisposable? _names;
     private ServerPool? _pool;
     private ServerPool? _unjudged;
@@ -63,7 +62,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
         {
             _addresses[server.Name] = _services.Names.Find(server.Lookup);
             if (_backend.IsChecked(server) && _services.Verdicts.Recall(_backend.Name, server) is { } known)
-                _checks = _checks.SetItem(server.Name, known);
+                _checks[server.Name] = known;
         }
 
         Update();
@@ -89,7 +88,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     private void Checked(HealthMessages.ServerChecked result)
     {
         var before = _checks.GetValueOrDefault(result.Server);
-        _checks = _checks.SetItem(result.Server, result);
+        _checks[result.Server] = result;
         if (before is not null && result == before with { Last = before.Last with { Duration = result.Last.Duration } })
         {
             if (!_durationsWait)

@@ -18,7 +18,7 @@ public sealed class HealthCheckActorTests : ActorTest
     {
         Probes.Set("s1", ProbeCode.L4CON);
 
-        Start(HealthCheckActor.Props(Samples.Backend, Samples.Backend.Servers[0], Services, default));
+        StartFirstCheck(Samples.Backend);
 
         Assert.Equal(HealthState.Down, Expect<HealthMessages.ServerChecked>().State);
     }
@@ -26,7 +26,7 @@ public sealed class HealthCheckActorTests : ActorTest
     [Fact]
     public void Server_falls_and_rises_by_the_counts_of_its_check()
     {
-        Start(HealthCheckActor.Props(Samples.Backend, Samples.Backend.Servers[0], Services, default));
+        StartFirstCheck(Samples.Backend);
         var up = Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);
 
         Probes.Set("s1", ProbeCode.L7STS);
@@ -52,15 +52,15 @@ public sealed class HealthCheckActorTests : ActorTest
     [Fact]
     public void Node_off_duty_probes_until_it_reached_the_server_then_relies_on_others()
     {
-        var check = Start(HealthCheckActor.Props(Samples.Backend, Samples.Backend.Servers[0], Services, default));
+        var check = StartFirstCheck(Samples.Backend);
         Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up);
 
-        check.Tell(new HealthCheckActor.DutyChanged(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
+        check.Tell(Duty(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
         var relied = Expect<HealthMessages.ServerChecked>(verdict => verdict.Last.Code == ProbeCode.Unknown);
         Assert.Equal((HealthState.Up, "h2: L4OK"), (relied.State, relied.Last.Detail));
         // What this node would see counts no more.
         Probes.Set("s1", ProbeCode.L4CON);
-        check.Tell(new HealthCheckActor.DutyChanged(false, new ReliedVerdict(HealthState.Down, "h2", "L4TOUT")));
+        check.Tell(Duty(false, new ReliedVerdict(HealthState.Down, "h2", "L4TOUT")));
         Assert.Equal("h2: L4TOUT", Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down).Last.Detail);
     }
 
@@ -68,9 +68,9 @@ public sealed class HealthCheckActorTests : ActorTest
     public void Node_keeps_a_veto_for_what_it_does_not_reach()
     {
         Probes.Set("s1", ProbeCode.L4CON);
-        var check = Start(HealthCheckActor.Props(Samples.Backend, Samples.Backend.Servers[0], Services, default));
+        var check = StartFirstCheck(Samples.Backend);
         Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down);
-        check.Tell(new HealthCheckActor.DutyChanged(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
+        check.Tell(Duty(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
         Assert.Equal(HealthState.Down, Expect<HealthMessages.ServerChecked>().State);
 
         // Reached at last: from now on the others' word counts.
@@ -86,13 +86,13 @@ public sealed class HealthCheckActorTests : ActorTest
     [Fact]
     public void Node_off_duty_probes_when_nobody_on_duty_is_heard()
     {
-        var check = Start(HealthCheckActor.Props(Samples.Backend, Samples.Backend.Servers[0], Services, default));
+        var check = StartFirstCheck(Samples.Backend);
         Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up);
-        check.Tell(new HealthCheckActor.DutyChanged(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
+        check.Tell(Duty(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
         Expect<HealthMessages.ServerChecked>(verdict => verdict.Last.Code == ProbeCode.Unknown);
 
         Probes.Set("s1", ProbeCode.L4CON);
-        check.Tell(new HealthCheckActor.DutyChanged(false, null));
+        check.Tell(Duty(false, null));
 
         Assert.Equal(ProbeCode.L4CON, Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down).Last.Code);
     }
@@ -100,15 +100,15 @@ public sealed class HealthCheckActorTests : ActorTest
     [Fact]
     public void Node_that_probes_again_goes_on_from_what_it_was_told_last()
     {
-        var check = Start(HealthCheckActor.Props(Samples.Backend, Samples.Backend.Servers[0], Services, default));
+        var check = StartFirstCheck(Samples.Backend);
         Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up);
-        check.Tell(new HealthCheckActor.DutyChanged(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
+        check.Tell(Duty(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
         Expect<HealthMessages.ServerChecked>(verdict => verdict.Last.Code == ProbeCode.Unknown);
         Probes.Set("s1", ProbeCode.L4CON);
-        check.Tell(new HealthCheckActor.DutyChanged(false, new ReliedVerdict(HealthState.Down, "h2", "L4CON")));
+        check.Tell(Duty(false, new ReliedVerdict(HealthState.Down, "h2", "L4CON")));
         Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down);
 
-        check.Tell(new HealthCheckActor.DutyChanged(true, null));
+        check.Tell(Duty(true, null));
 
         var own = Expect<HealthMessages.ServerChecked>();
         Assert.Equal((HealthState.Down, ProbeCode.L4CON), (own.State, own.Last.Code));
@@ -131,7 +131,7 @@ public sealed class HealthCheckActorTests : ActorTest
     public void Errors_of_traffic_count_as_a_failed_check()
     {
         var rare = Samples.Backend with { Check = Samples.Check with { Inter = TimeSpan.FromHours(1), FastInter = TimeSpan.FromHours(1) } };
-        var check = Start(HealthCheckActor.Props(rare, rare.Servers[0], Services, default));
+        var check = StartFirstCheck(rare);
         Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up);
 
         check.Tell(new HealthMessages.TrafficErrors("app", "s1", 10));
@@ -222,6 +222,36 @@ public sealed class HealthCheckActorTests : ActorTest
 
         Assert.Equal("stopped: upgrade", Expect<HealthMessages.AgentSaid>(said => said.State.IsDown).State.Reason);
     }
+
+    [Fact]
+    public async Task Names_that_are_alike_when_joined_by_a_hyphen_have_checks_and_agents_of_their_own()
+    {
+        var starts = new NotedStarts();
+        var server = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { Agent = new AgentSettings(null, 9999, Patience, "") } };
+        BackendSettings Of(string backend, string name) => Samples.Backend with { Name = backend, Servers = [server with { Name = name }] };
+
+        var health = Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Of("web-eu", "1"), Of("web", "eu-1")] }, Services with { Checks = starts }));
+        await UntilAsync(() => starts.All.Count >= 4);
+        health.Tell(new HealthMessages.AgentSaid("web", "eu-1", AgentState.Initial));
+
+        Expect<HealthMessages.AgentSaid>();
+        Assert.Equal((4, 0), (starts.All.Count, starts.Ended));
+    }
+
+    [Fact]
+    public async Task First_probes_are_spread_over_all_backends()
+    {
+        var starts = new NotedStarts();
+
+        Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, Samples.Backend with { Name = "other" }] }, Services with { Checks = starts }));
+
+        await UntilAsync(() => starts.All.Count == 4);
+        Assert.Equal([0.25, 0.5, 0.75, 1], starts.All.Select(start => start.Phase).Order());
+    }
+
+    private static HealthCheckActor.DutyChanged Duty(bool isOnDuty, ReliedVerdict? relied) => new("s1", new CheckDuty(isOnDuty, relied));
+
+    private IActorRef StartFirstCheck(BackendSettings backend) => Start(HealthCheckActor.Props(backend, [new(backend.Servers[0], default)], Services));
 
     /// <summary>Takes down how checks begin, and runs none.</summary>
     private sealed class NotedStarts : ICheckScheduler, IScheduledCheck
