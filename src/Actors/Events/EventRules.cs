@@ -1,4 +1,5 @@
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Health;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Tracking;
@@ -30,16 +31,25 @@ internal static class EventRules
     /// <summary>Servers of a backend that changed between up and down, or of which there is something new to beware of.</summary>
     public static IEnumerable<Change> Of(HealthMessages.BackendChanged? before, HealthMessages.BackendChanged now)
     {
+        var known = before?.Servers.ToDictionary(server => server.Server);
+        var hasFirst = false;
         foreach (var server in now.Servers)
         {
-            var last = before?.Servers.FirstOrDefault(known => known.Server == server.Server);
+            var last = known?.GetValueOrDefault(server.Server);
             var isFirst = last is null || last.State == HealthState.Starting;
-            if (server.State != HealthState.Starting && (isFirst || last!.State.IsUsable() != server.State.IsUsable() || last.State.TakesNew() != server.State.TakesNew()))
+            hasFirst |= isFirst;
+            var isNews = isFirst
+                ? FirstVerdicts.IsNamed(server.State, now.Servers.Length)
+                : last!.State.IsUsable() != server.State.IsUsable() || last.State.TakesNew() != server.State.TakesNew();
+            if (isNews && server.State != HealthState.Starting)
                 yield return new Change("server", $"{now.Backend}/{server.Server}", $"{(server.State.TakesNew() ? "up" : server.State.IsUsable() ? "draining" : "down")}: {Words.Of(server.Last)}");
 
             if (server.Last.Warning.Length > 0 && server.Last.Warning != last?.Last.Warning)
                 yield return new Change("warning", $"{now.Backend}/{server.Server}", server.Last.Warning);
         }
+
+        if (hasFirst && FirstVerdicts.AreCounted(now.Servers.Length) && now.Servers.All(server => server.State != HealthState.Starting))
+            yield return new Change("server", now.Backend, $"up: {now.Servers.Count(server => server.State.TakesNew())} of {now.Servers.Length} servers");
     }
 
     /// <summary>What a plan changes: told by the node that made it.</summary>

@@ -98,7 +98,8 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
         if (state.IsUsable() != _state.IsUsable() || state.TakesNew() != _state.TakesNew() || (_state == HealthState.Starting && state != _state))
         {
             _since = services.Time.GetUtcNow();
-            log.Info("{0}/{1}: {2} to {3}: {4}", backend.Name, server.Name, Words.Of(_state), Words.Of(state), Words.Of(last));
+            if (_state != HealthState.Starting || FirstVerdicts.IsNamed(state, backend.Servers.Length))
+                log.Info("{0}/{1}: {2} to {3}: {4}", backend.Name, server.Name, Words.Of(_state), Words.Of(state), Words.Of(last));
         }
 
         if (last.Warning.Length > 0 && last.Warning != _warning)
