@@ -196,6 +196,16 @@ public sealed class HaConfigValidatorTests
         Reading.Good($"{Two}ha.vips {{ {good} }}");
     }
 
+    [Fact]
+    public void Rejects_a_template_that_makes_the_name_of_another_server()
+    {
+        static string With(int count) => Reading.Node + $"ha.backends.b.servers {{ web12 {{ address = \"h:1\" }}, web {{ address = \"h:2\", template = {count} }} }}";
+        Reading.Good(With(11));
+        var error = Reading.Bad(With(12));
+        Assert.Equal(("ha.backends.b.servers.web.template", "12"), (error.Path, error.Value));
+        Assert.Contains("web12 is there twice", error.Rule);
+    }
+
     [Theory]
     [MemberData(nameof(Rules))]
     public void Rejects_vips_that_break_the_rule(string good, string bad, string path, string rule)

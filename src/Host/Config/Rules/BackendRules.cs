@@ -9,6 +9,7 @@ internal sealed class BackendRules(RuleContext context)
     {
         foreach (var backend in context.Services.Backends)
         {
+            Templates(backend);
             Tracks(backend);
             Observes(backend);
             Balancing(backend);
@@ -33,6 +34,16 @@ internal sealed class BackendRules(RuleContext context)
         context.Services.Frontends.Where(frontend => frontend.Http is not null && frontend.Serves(backend.Name));
 
     /// <summary>What a server tracks leads to one that is checked itself; a circle does not.</summary>
+    private void Templates(BackendSettings backend)
+    {
+        foreach (var twins in backend.Servers.GroupBy(server => server.Name).Where(servers => servers.Count() > 1))
+        {
+            var made = twins.First(server => server.Place > 0);
+            var path = PathOf(backend, $"servers.{made.Name[..^$"{made.Place}".Length]}.template");
+            context.Fail(path, context.TextOf(path), $"must make names that no other server of the backend has; {made.Name} is there twice");
+        }
+    }
+
     private void Tracks(BackendSettings backend)
     {
         foreach (var server in backend.Servers)
