@@ -10,6 +10,7 @@ using HaActors.Net.Health;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Link;
 using HaActors.Net.Names;
+using HaActors.Net.Native;
 using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Redundancy.Runtime;
@@ -21,6 +22,9 @@ namespace HaActors.Host;
 internal static class NodeCommand
 {
     private static readonly TimeSpan TakeDownLimit = TimeSpan.FromSeconds(3);
+
+    // By then the runtime has compiled what runs again and again. Its compiler leaves more than 10 MB behind, which malloc would keep for good.
+    private static readonly TimeSpan TrimAfter = TimeSpan.FromSeconds(90);
 
     public static int Run(ConfigSource source, TextWriter errors)
     {
@@ -45,6 +49,7 @@ internal static class NodeCommand
     {
         CrashReport.Install(errors);
         using var signals = new StopSignals();
+        using var trim = new Timer(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
         IRedundancyEngine? redundancy = null;
         IDataPlane? dataPlane = null;
         TrackBoard? tracks = null;
