@@ -47,6 +47,10 @@ internal sealed class SiteBench(string programs)
     private void Start(BigSite site)
     {
         _story.Step("start");
+        // Compiling this program's own looks would take a processor from the nodes.
+        for (var looks = Stopwatch.StartNew(); looks.Elapsed < TimeSpan.FromSeconds(2);)
+            _ = site.Spread();
+        Machine.AwaitCalm();
         foreach (var node in site.Nodes)
             node.Start();
         var took = _story.Require(Patience, $"every one of {BigSite.Vips} addresses has an owner", () => site.Spread().Sum() == BigSite.Vips || !site.Nodes.All(node => node.IsRunning));
