@@ -160,6 +160,15 @@ build_earlier() {
     rm -rf "$tree"
 }
 
+# with_earlier NAME [--from COMMIT] [ARGUMENT...]: builds that version, or the released one; sets $arguments to the same words with its name.
+with_earlier() {
+    local name=$1 commit=1a9fdb5
+    shift
+    if [ "${1:-}" = --from ]; then commit=${2:-}; shift $(($# < 2 ? 1 : 2)); fi
+    build_earlier "$commit"
+    arguments=("$name" --from "$earlier" "$@")
+}
+
 # curl and tcpdump are for whoever looks around in a lab that was kept (README.md).
 lab_needs() { need_debian "the lab" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables curl=curl tcpdump=tcpdump; }
 
@@ -182,11 +191,8 @@ lab)
     [ "${1:-}" != migration ] || need_debian "migration" keepalived=keepalived ucarp=ucarp || true
     [ "${1:-}" != chaos ] || need_debian "chaos" keepalived=keepalived '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' || true
     if [ "${1:-}" = upgrade ]; then
-        shift
-        earlier=1a9fdb5
-        if [ "${1:-}" = --from ]; then earlier=${2:-}; shift $(($# < 2 ? 1 : 2)); fi
-        build_earlier "$earlier"
-        set -- upgrade --from "$earlier" "$@"
+        with_earlier "$@"
+        set -- "${arguments[@]}"
     fi
     if [ "${1:-}" != down ]; then build_programs; else need_sdk; choose_packages; fi
     publish lab lab
@@ -196,7 +202,11 @@ bench)
     shift
     need_sdk
     choose_packages
-    if [[ ${1:-} =~ ^(failover|health|pool|site|soak)$ ]]; then lab_needs && build_programs; fi
+    if [ "${1:-}" = idle ]; then
+        with_earlier "$@"
+        set -- "${arguments[@]}"
+    fi
+    if [[ ${1:-} =~ ^(failover|health|idle|pool|site|soak)$ ]]; then lab_needs && build_programs; fi
     exec dotnet run -c Release --project bench/HaActors.Bench.csproj -- "$@"
     ;;
 package) . "$root/packaging/package.sh" ;;

@@ -2,6 +2,7 @@ using HaActors.Bench;
 using HaActors.Bench.Failover;
 using HaActors.Bench.Fuzz;
 using HaActors.Bench.Health;
+using HaActors.Bench.Idle;
 using HaActors.Bench.Placement;
 using HaActors.Bench.Pool;
 using HaActors.Bench.Proxy;
@@ -14,7 +15,7 @@ var programs = Path.GetFullPath(Path.Combine("artifacts", "bin"));
 // serve-proxy is the contender's own process, started by the bench; it is not for people, so the usage leaves it out.
 try
 {
-    if (args is ["proxy" or "failover" or "site" or "pool" or "health", ..])
+    if (args is ["proxy" or "failover" or "idle" or "site" or "pool" or "health", ..])
         Machine.AwaitCalm();
     switch (args)
     {
@@ -22,6 +23,8 @@ try
             return new ProxyBench(ProxyBenchOptions.Parse(options)).Run();
         case ["failover", .. string[] options]:
             return FailoverBench.Parse(programs, options).Run();
+        case ["idle", "--from", var commit]:
+            return new IdleBench(programs, commit).Run();
         case ["site"]:
             return new SiteBench(programs).Run();
         case ["pool"]:
@@ -45,6 +48,8 @@ try
                                                      in its name (tcp, http, tls, bulk, "2 cores", idle, steady)
                   failover [--trials N] [--only TEXT]  how long an address is away when its owner is lost or returns, beside keepalived and ucarp: ten
                                                      trials, or N; TEXT is part of a loss or a contender; status 1 if a target of the design is missed
+                  idle [--from COMMIT]               CPU time and memory of an idle node with each protocol, beside the released version or COMMIT;
+                                                     status 1 if the CPU time has grown by more than 0.3 % of a core
                   site                               three nodes with 250 addresses and 5,000 servers: start, idle CPU, a reload, planned moves;
                                                      status 1 if a target of the design is missed
                   pool                               one address on one, two and three nodes; the owner's work for a request that it hands on; mode kernel

@@ -9,13 +9,17 @@ public readonly record struct ProcessorShare(TimeSpan Ran, TimeSpan Waited)
     public bool IsStarved => Waited > Ran;
 
     /// <summary>Since the start of their threads; processes that are gone count for nothing.</summary>
-    public static ProcessorShare Of(IEnumerable<int> processes)
+    /// <param name="names">Of the threads that count; none: all do.</param>
+    public static ProcessorShare Of(IEnumerable<int> processes, params string[] names)
     {
         long ran = 0, waited = 0;
         foreach (var thread in processes.SelectMany(Threads))
         {
             try
             {
+                if (names.Length > 0 && !names.Contains(File.ReadAllText($"{thread}/comm").TrimEnd()))
+                    continue;
+
                 // Nanoseconds on a processor, nanoseconds in the queue, turns: Documentation/scheduler/sched-stats.rst.
                 var words = File.ReadAllText($"{thread}/schedstat").Split(' ');
                 ran += long.Parse(words[0], CultureInfo.InvariantCulture);
