@@ -24,15 +24,20 @@ internal static class Migration
     private static readonly Former Vrrp2 = new("keepalived, version 2", "protocol = vrrp2, advert-interval = 1s", Handover, Keepalived(2));
     private static readonly Former Vrrp3 = new("keepalived, version 3", "protocol = vrrp3, advert-interval = 1s", Handover, Keepalived(3));
     private static readonly Former Carp = new("ucarp", "protocol = carp, advert-interval = 1s, password = lab", Script, Ucarp);
+    private static readonly Former Defaults = Vrrp3 with { Settings = "protocol = vrrp3" };
 
     public static void Tell(StoryTeller story, LabSite site)
     {
         story.Check(LabKeepalived.IsInstalled && LabUcarp.IsInstalled, "keepalived and ucarp are installed");
         There(story, site, Vrrp2);
+        Change(story, site, Defaults, isHeard: true);
         Change(story, site, Vrrp3, isHeard: true);
         Back(story, site, Vrrp3);
+        There(story, site, Vrrp3);
+        Change(story, site, Vrrp2, isHeard: true);
+        Back(story, site, Vrrp2);
         There(story, site, Carp);
-        Change(story, site, Vrrp3, isHeard: false);
+        Change(story, site, Defaults, isHeard: false);
         Change(story, site, Carp, isHeard: false);
         Back(story, site, Carp);
     }
@@ -107,7 +112,7 @@ internal static class Migration
     /// <param name="isHeard">Nodes with the former protocol hear those with the new one, so that they can hand over.</param>
     private static void Change(StoryTeller story, LabSite site, Former former, bool isHeard)
     {
-        story.Step($"The nodes change to {former.Settings.Split(',')[0]}, one after the other");
+        story.Step($"The nodes change to {former.Settings}, one after the other");
         Watch(story, site, former, isHeard ? TimeSpan.Zero : Release, () =>
         {
             foreach (var node in site.Nodes)

@@ -73,7 +73,12 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         {
             // Its addresses are in the hash alone; among the nodes of a cluster an id means the same VIP.
             if (reason == DropReason.OtherProtocol && link.IsPeer(advert.Source))
-                _others.Hear(machine!, new OtherAdvert(advert.Source, RedundancyProtocol.Carp, CarpElection.Heard(advert, machine!.Parameters.Interval).Priority, advert.AdvBase * MicrosecondsPerSecond));
+            {
+                // By its own interval: beside our shorter one it would be so slow as to count as a release.
+                var interval = advert.AdvBase * MicrosecondsPerSecond;
+                _others.Hear(machine!, new OtherAdvert(advert.Source, RedundancyProtocol.Carp, CarpElection.Heard(advert, interval).Priority, interval));
+            }
+
             return reason;
         }
 

@@ -14,7 +14,7 @@ namespace HaActors.Net.Tests.Redundancy.Runtime;
 /// <summary>The loop run by the test's own thread, over a port and a table that remember.</summary>
 internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatPort, IDisposable
 {
-    private const uint Peer = 0x0a4d000c;
+    public const uint Peer = 0x0a4d000c;
 
     private readonly Notifier _notifier;
     private readonly byte[] _advert = new byte[PcapLinkPort.LongestFrame];

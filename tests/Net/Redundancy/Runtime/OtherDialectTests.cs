@@ -39,12 +39,21 @@ public sealed class OtherDialectTests : IDisposable
     {
         _test.Vips.Open(Vip(), 150, _test.Link);
         _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
-        var frame = new byte[Beat.LongestFrame];
-        Assert.True(Beat.TryRead(frame.AsSpan(0, Beat.Write(frame, default, 0, 7, [Other])), out var beat));
-        _test.Link.Peers.Add(new Peer(beat, default, at: 0));
+        AddNode(Other);
 
         HearVrrp2(priority, address: 101);
         Assert.Equal(state, _test.StateOf(51));
+    }
+
+    [Fact]
+    public void Owner_with_vrrp3_yields_to_a_node_that_still_speaks_carp()
+    {
+        _test.Vips.Open(Vip(), 254, _test.Link);
+        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        AddNode(LoopUnderTest.Peer);
+
+        _test.HearCarp(advBase: 1, advSkew: 100);
+        Assert.Equal(VipState.Backup, _test.StateOf(51));
     }
 
     [Fact]
@@ -68,6 +77,13 @@ public sealed class OtherDialectTests : IDisposable
         _test.Link.Take(answer);
         _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
         Assert.InRange(opened.Elapsed, TimeSpan.FromSeconds(2.9), TimeSpan.FromSeconds(60));
+    }
+
+    private void AddNode(uint address)
+    {
+        var frame = new byte[Beat.LongestFrame];
+        Assert.True(Beat.TryRead(frame.AsSpan(0, Beat.Write(frame, default, 0, 7, [address])), out var beat));
+        _test.Link.Peers.Add(new Peer(beat, default, at: 0));
     }
 
     private void HearVrrp2(byte priority, byte address)
