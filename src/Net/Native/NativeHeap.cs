@@ -3,11 +3,12 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>The memory that malloc(3) manages for the runtime and for libraries.</summary>
-public static partial class NativeHeap
+public static unsafe class NativeHeap
 {
-    /// <summary>Gives its free pages back to the system, malloc_trim(3). Any thread; others that call malloc meanwhile wait.</summary>
-    public static void Trim() => _ = malloc_trim(0);
-
-    [LibraryImport(FileDescriptor.Libc)]
-    private static partial int malloc_trim(nuint keep);
+    /// <summary>Gives its free pages back to the system, malloc_trim(3), which musl lacks. Any thread; others that call malloc meanwhile wait.</summary>
+    public static void Trim()
+    {
+        if (NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "malloc_trim", out var trim))
+            _ = ((delegate* unmanaged<nuint, int>)trim)(0);
+    }
 }
