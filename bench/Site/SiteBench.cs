@@ -91,9 +91,8 @@ internal sealed class SiteBench(string programs)
 
     private static double Cpu(LabNode node) => node.Resources().CpuSeconds;
 
-    /// <summary>Others may have most of the machine, so that only the nodes' own work can be judged there: it takes no less.</summary>
-    /// <param name="work">Seconds of CPU, of several nodes shared out to the processors.</param>
-    private void Judge(string who, TimeSpan took, double work, TimeSpan limit) => _story.Check(Math.Min(took.TotalSeconds, work) <= limit.TotalSeconds, string.Create(
+    /// <param name="work">Seconds of CPU, of several nodes shared out to the processors. Much less than it took: they waited, or others had the machine.</param>
+    private void Judge(string who, TimeSpan took, double work, TimeSpan limit) => _story.Check(took <= limit, string.Create(
         CultureInfo.InvariantCulture, $"{who} took {took.TotalSeconds:0.0} s, and {work:0.0} s of a processor's time; at most {limit.TotalSeconds:0} s"));
 
     private void Move(BigSite site)
