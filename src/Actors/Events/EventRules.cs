@@ -49,7 +49,7 @@ internal static class EventRules
         }
 
         if (hasFirst && FirstVerdicts.AreCounted(now.Servers.Length) && now.Servers.All(server => server.State != HealthState.Starting))
-            yield return new Change("server", now.Backend, $"up: {now.Servers.Count(server => server.State.TakesNew())} of {now.Servers.Length} servers");
+            yield return new Change("server", now.Backend, $"{now.Servers.Count(server => server.State.TakesNew())} of {now.Servers.Length} servers are up");
     }
 
     /// <summary>What a plan changes: told by the node that made it.</summary>

@@ -16,7 +16,7 @@ public sealed class FirstVerdictsTests
         var (waiting, judged) = (Backend(21, last: HealthState.Starting), Backend(21, last: HealthState.Down));
 
         Assert.Empty(Between(null, waiting));
-        Assert.Equal(["app/s21 down: L4CON", "app up: 20 of 21 servers"], Between(waiting, judged));
+        Assert.Equal(["app/s21 down: L4CON", "app 20 of 21 servers are up"], Between(waiting, judged));
         Assert.Equal(["app/s21 up: L4OK"], Between(judged, Backend(21, last: HealthState.Up)));
     }
 

@@ -33,7 +33,6 @@ internal sealed class BackendRules(RuleContext context)
     private IEnumerable<FrontendSettings> HttpFrontendsOf(BackendSettings backend) =>
         context.Services.Frontends.Where(frontend => frontend.Http is not null && frontend.Serves(backend.Name));
 
-    /// <summary>What a server tracks leads to one that is checked itself; a circle does not.</summary>
     private void Templates(BackendSettings backend)
     {
         foreach (var twins in backend.Servers.GroupBy(server => server.Name).Where(servers => servers.Count() > 1))
@@ -44,6 +43,7 @@ internal sealed class BackendRules(RuleContext context)
         }
     }
 
+    /// <summary>What a server tracks leads to one that is checked itself; a circle does not.</summary>
     private void Tracks(BackendSettings backend)
     {
         foreach (var server in backend.Servers)
