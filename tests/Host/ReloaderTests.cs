@@ -36,6 +36,7 @@ public sealed class ReloaderTests : IDisposable
         Write("ha.backends.app.servers.s1.weight = 70");
         await _reloader.ReloadAsync();
         Assert.Equal([(2, 60), (3, 70)], _applied.Select(next => (next.Revision, next.Backends[0].Servers[0].Weight)));
+        Assert.All(_applied, next => Assert.Equal(["app"], next.ChangedBackends!));
         Assert.Equal(70, _reloader.Current.Services.Backends[0].Servers[0].Weight);
     }
 

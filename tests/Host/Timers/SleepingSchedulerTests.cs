@@ -53,6 +53,20 @@ public sealed class SleepingSchedulerTests : IDisposable
     }
 
     [Fact]
+    public async Task Actor_system_gets_its_messages_and_ends_the_scheduler()
+    {
+        var system = ActorSystem.Create("timers", $"akka.scheduler.implementation = \"{typeof(SleepingScheduler).AssemblyQualifiedName}\"");
+        var (inbox, timers) = (Inbox.Create(system), system.Scheduler.Advanced);
+        Assert.IsType<SleepingScheduler>(timers);
+        system.Scheduler.ScheduleTellOnce(Soon, inbox.Receiver, "once", ActorRefs.NoSender);
+        system.Scheduler.ScheduleTellRepeatedly(Soon, Soon, inbox.Receiver, "again", ActorRefs.NoSender);
+
+        Assert.Equal(["once", "again", "again"], [await inbox.ReceiveAsync(Limit), await inbox.ReceiveAsync(Limit), await inbox.ReceiveAsync(Limit)]);
+        await system.Terminate().WaitAsync(Limit);
+        Assert.True(SpinWait.SpinUntil(() => Record.Exception(() => timers.ScheduleOnce(Soon, () => { })) is SchedulerException, Limit));
+    }
+
+    [Fact]
     public void Tick_of_no_length_is_refused() =>
         Assert.Equal("akka.scheduler.tick-duration = 0ms: must be 1ms or more", Assert.Throws<ConfigurationException>(() => WithTick("0ms")).Message);
 

@@ -17,9 +17,7 @@ public sealed class CrashGuardTests
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{EngineUnderTest.Vip}/24", "dev", "eth0");
-        CrashGuard? guard = null;
-        NamespaceThread.Start("a", () => guard = CrashGuard.TryStart(out _)).Join();
-        Assert.NotNull(guard);
+        var guard = StartGuard();
         guard.Watch([$"{EngineUnderTest.Vip}/24@eth0"]);
         using var child = Process.GetProcessById(guard.ChildId);
         EngineUnderTest.Await(() => Ignored.All(signal => (IgnoredBy(child) >> (signal - 1) & 1) == 1), () => "traps");
@@ -38,9 +36,7 @@ public sealed class CrashGuardTests
         string[] vips = ["10.77.0.101/32", "10.77.0.102/32", "10.77.0.103/32"];
         foreach (var vip in vips)
             Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", vip, "dev", "eth0");
-        CrashGuard? guard = null;
-        NamespaceThread.Start("a", () => guard = CrashGuard.TryStart(out _)).Join();
-        Assert.NotNull(guard);
+        var guard = StartGuard();
         guard.Watch([$"{vips[0]}@eth0", $"{vips[1]}@eth0"]);
         guard.Watch([$"{vips[1]}@eth0"]);
         guard.Watch([$"{vips[1]}@eth0", $"{vips[2]}@eth0"]);
@@ -48,15 +44,33 @@ public sealed class CrashGuardTests
         Assert.Equal(["10.77.0.101"], LabNetwork.Addresses("a").Where(address => address.StartsWith("10.77.0.10", StringComparison.Ordinal)));
     }
 
+    /// <summary>Whole lists would be 700 kB, more than can wait for the guard.</summary>
+    [SkippableFact]
+    public void Guard_reads_what_changes_and_not_the_whole_list_each_time()
+    {
+        Skip.IfNot(File.Exists("/proc/self/io"), "needs a kernel that counts what processes read");
+        using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
+        using var guard = StartGuard();
+        for (var vips = 1; vips <= 250; vips++)
+            guard.Watch(Enumerable.Range(1, vips).Select(i => $"10.77.1.{i}/32@eth0"));
+
+        Assert.InRange(long.Parse(File.ReadLines($"/proc/{guard.ChildId}/io").First()["rchar:".Length..]), 0, 100_000);
+    }
+
     [SkippableFact]
     public void Guard_runs_before_ordinary_processes()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
+        using var running = StartGuard();
+        EngineUnderTest.Await(() => PolicyOf(running.ChildId) == Fifo, () => "SCHED_FIFO");
+    }
+
+    private static CrashGuard StartGuard()
+    {
         CrashGuard? guard = null;
         NamespaceThread.Start("a", () => guard = CrashGuard.TryStart(out _)).Join();
-        using var running = guard;
-        Assert.NotNull(running);
-        EngineUnderTest.Await(() => PolicyOf(running.ChildId) == Fifo, () => "SCHED_FIFO");
+        Assert.NotNull(guard);
+        return guard;
     }
 
     // proc_pid_stat(5): field 41 is the policy; the second field, the name in parentheses, may contain blanks.

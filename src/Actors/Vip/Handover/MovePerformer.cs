@@ -46,7 +46,7 @@ internal sealed class MovePerformer(
                 services.Handover.DirectAsync(vip);
                 break;
             case HandoverEffect.Count count:
-                timers.StartSingleTimer((vip.Name, nameof(CountNow)), new CountNow(vip, count.Attempt), UntilCount);
+                timers.StartSingleTimer((vip.Name, nameof(CountNow)), new CountNow(vip, count.Attempt), UntilCount(services.Time.GetElapsedTime(0), timings.KeptCountInterval));
                 break;
             case HandoverEffect.TellTaken taken:
                 TellPeers(new HandoverMessages.VipTaken(vip.Name, self, taken.Next));
@@ -72,14 +72,7 @@ internal sealed class MovePerformer(
     }
 
     /// <summary>In step for all VIPs, as the system counts for many at once as soon as for one.</summary>
-    private TimeSpan UntilCount
-    {
-        get
-        {
-            var (now, interval) = (services.Time.GetElapsedTime(0), timings.KeptCountInterval);
-            return interval * (Math.Floor((now / interval) + 1.5)) - now;
-        }
-    }
+    public static TimeSpan UntilCount(TimeSpan now, TimeSpan interval) => (interval * Math.Floor((now / interval) + 1.5)) - now;
 
     /// <summary>Counts the connections that are kept.</summary>
     public void Count(CountNow count) => services.Handover.CountAsync(count.Vip).PipeTo(

@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using HaActors.Actors.Admin;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Vip.Handover;
+using HaActors.Net.Health;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests;
+
+/// <summary>What a node does costs by what changes, not by what there is.</summary>
+public sealed class LargeSiteTests : ActorTest
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Checks_outlive_a_reload_of_other_backends_only(bool isOfBackends)
+    {
+        var settings = Samples.Settings("h1", []);
+        var node = System.ActorOf(NodeGuardian.Props(new SettingsInForce(settings), Services, Timings));
+        Task<IActorRef> ChecksAsync() => System.ActorSelection(node.Path / "health").ResolveOne(Patience);
+        await node.Ask<GuardianMessages.StartResult>(GuardianMessages.GetStartResult.Instance, Patience);
+        var before = await ChecksAsync();
+
+        await node.Ask<GuardianMessages.Reconfigured>(
+            new GuardianMessages.Reconfigure(settings with { Revision = settings.Revision + 1, ChangedBackends = isOfBackends ? ["other"] : null }), Patience);
+
+        Assert.Equal(isOfBackends, before.Equals(await ChecksAsync()));
+    }
+
+    [Fact]
+    public void Kept_connections_of_vips_that_moved_one_after_the_other_are_counted_together()
+    {
+        var moves = Enumerable.Range(0, 250).Select(i => TimeSpan.FromMilliseconds(10_000 + (2 * i)));
+        Assert.Equal([10.5, 11], moves.Select(now => (now + MovePerformer.UntilCount(now, TimeSpan.FromSeconds(0.5))).TotalSeconds).Distinct());
+    }
+
+    /// <summary>A search of all reports for each server would take minutes.</summary>
+    [Fact]
+    public async Task Table_of_a_hundred_thousand_servers_comes_to_an_end()
+    {
+        var names = Enumerable.Range(0, 100_000).Select(i => $"s{i}").ToList();
+        var good = new ProbeResult(ProbeCode.L4OK, "", TimeSpan.Zero);
+        var backend = new HealthMessages.BackendChanged("app", false, [.. names.Select(name => new HealthMessages.BackendServer(name, "", 100, HealthState.Up, good, default))]);
+        var report = new ClusterMessages.TrafficReport("h2", 1, 1, "app", [.. names.Select(name => new ClusterMessages.ServerSessions(name, 1, 1))]);
+
+        var table = await Task.Run(() => ClusterTables.Servers(
+            Samples.Settings("h1", []),
+            new Dictionary<string, HealthMessages.BackendChanged> { ["app"] = backend },
+            ImmutableDictionary<string, TrafficMessages.BackendTraffic>.Empty,
+            TrafficMessages.ClusterTraffic.None with { Reports = [report, report with { Node = "h3" }] })).WaitAsync(2 * Patience);
+
+        Assert.Equal(2 * names.Count, table.Rows.Sum(row => row.Sessions));
+    }
+}
