@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
@@ -19,8 +21,10 @@ internal sealed class TimerTable
     {
         if (slot >= _earliest.Length)
         {
-            Array.Resize(ref _earliest, slot + 1);
-            Array.Resize(ref _due, (slot + 1) * Kinds);
+            var (before, slots) = (_earliest.Length, (int)BitOperations.RoundUpToPowerOf2((uint)slot + 1));
+            Array.Resize(ref _earliest, slots);
+            Array.Resize(ref _due, slots * Kinds);
+            _earliest.AsSpan(before).Fill(Never);
         }
 
         StopAll(slot);

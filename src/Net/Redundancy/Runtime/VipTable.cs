@@ -1,5 +1,6 @@
 using HaActors.Net.Link;
 using HaActors.Net.Model;
+using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
@@ -8,6 +9,7 @@ internal sealed class VipTable
 {
     private readonly Dictionary<string, VipMachine> _byName = [];
     private readonly List<VipMachine?> _bySlot = [];
+    private int _addresses;     // of all of them
 
     public TimerTable Timers { get; } = new();
 
@@ -49,7 +51,9 @@ internal sealed class VipTable
         _bySlot[slot] = machine;
         _byName.Add(vip.Name, machine);
         link.Find(vip.Id, vip.IsV6) = machine;
-        Refresh();
+        Include(machine);
+        if (vip.Together is not null)
+            Regroup();
         return machine;
     }
 
@@ -66,17 +70,38 @@ internal sealed class VipTable
     /// <summary>Settings of VIPs have changed. Makes the capturing threads look for the addresses of those that are open now.</summary>
     public void Refresh()
     {
-        var addresses = _byName.Values.Sum(machine => machine.Addresses.Length);
-        if (Room.Length < addresses)
-            Room = new InterfaceAddress[addresses];
-        ShortestInterval = _byName.Count == 0 ? TimerTable.Never : _byName.Values.Min(machine => machine.Parameters.Interval) * Ticks.PerMicrosecond;
-        Together = [.. _byName.Values.Where(machine => !machine.IsClosing && (machine.Vip.Together is not null || machine.IsHeldBack))
-            .GroupBy(machine => (machine.Vip.Together, machine.Vip.Together is null ? machine.Vip.Name : "")).Select(group => group.ToArray())];
+        (_addresses, ShortestInterval) = (0, TimerTable.Never);
+        foreach (var machine in _byName.Values)
+            Measure(machine);
+        Regroup();
         foreach (var link in Links)
         {
             var machines = _byName.Values.Where(machine => machine.Link == link).ToList();
-            link.Watched = [.. machines.SelectMany(machine => machine.Addresses).Select(address => address.Address).Distinct()];
-            link.VirtualMacs = [.. machines.Where(machine => machine.Vip.VirtualMac is not null).Select(machine => machine.Mac).Distinct()];
+            link.Watched = [.. machines.SelectMany(AddressesOf)];
+            link.VirtualMacs = [.. machines.Where(machine => machine.Vip.VirtualMac is not null).Select(machine => machine.Mac)];
         }
     }
+
+    private static IEnumerable<WireAddress> AddressesOf(VipMachine machine) => machine.Addresses.Select(address => address.Address);
+
+    /// <summary>As <see cref="Refresh"/> after one more, without a look at the others: hundreds open at once, and no beat is sent meanwhile.</summary>
+    private void Include(VipMachine machine)
+    {
+        Measure(machine);
+        var link = machine.Link;
+        link.Watched = [.. link.Watched.AsSpan(), .. AddressesOf(machine).ToArray()];
+        if (machine.Vip.VirtualMac is not null)
+            link.VirtualMacs = [.. link.VirtualMacs, machine.Mac];
+    }
+
+    private void Measure(VipMachine machine)
+    {
+        _addresses += machine.Addresses.Length;
+        if (Room.Length < _addresses)
+            Room = new InterfaceAddress[2 * _addresses];
+        ShortestInterval = Math.Min(ShortestInterval, machine.Parameters.Interval * Ticks.PerMicrosecond);
+    }
+
+    private void Regroup() => Together = [.. _byName.Values.Where(machine => !machine.IsClosing && (machine.Vip.Together is not null || machine.IsHeldBack))
+        .GroupBy(machine => (machine.Vip.Together, machine.Vip.Together is null ? machine.Vip.Name : "")).Select(group => group.ToArray())];
 }

@@ -1,0 +1,49 @@
+using System.Runtime.CompilerServices;
+using HaActors.Net.Redundancy.Runtime;
+using HaActors.Net.Wire;
+using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
+
+namespace HaActors.Net.Tests.Redundancy.Runtime;
+
+public sealed class VipTableTests : IDisposable
+{
+    private const int Many = 250;
+
+    private readonly LoopUnderTest _test = new();
+    private readonly VipTable _table = new();
+
+    public VipTableTests() => _table.Links.Add(_test.Link);
+
+    public void Dispose() => _test.Dispose();
+
+    [Fact]
+    public void One_more_vip_takes_memory_for_itself_and_for_the_list_of_addresses_only()
+    {
+        var costs = Enumerable.Range(1, Many).Select(CostOfAdding).ToList();
+
+        // The least of several: now and then a list grows.
+        Assert.InRange(costs[^10..].Min() - costs[..10].Min(), 0, 2 * Many * Unsafe.SizeOf<WireAddress>());
+    }
+
+    [Fact]
+    public void Addresses_and_the_shortest_interval_follow_vips_that_come_and_go()
+    {
+        var slow = _table.Add(Vip("slow", 1, "10.77.1.1") with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
+        var fast = _table.Add(Vip("fast", 2, "10.77.1.2", "10.77.1.3"), 100, _test.Link);
+        Assert.Equal(["10.77.1.1", "10.77.1.2", "10.77.1.3"], _test.Link.Watched.Select(address => $"{address}"));
+        Assert.InRange(_table.Room.Length, 3, int.MaxValue);
+        Assert.Equal(Ticks.PerSecond / 100, _table.ShortestInterval);
+
+        _table.Remove(fast);
+        Assert.Equal([slow.Addresses[0].Address], _test.Link.Watched);
+        Assert.Equal(Ticks.PerSecond, _table.ShortestInterval);
+    }
+
+    private long CostOfAdding(int number)
+    {
+        var vip = Vip($"v{number}", (byte)number, $"10.77.1.{number}");
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        _table.Add(vip, 100, _test.Link);
+        return GC.GetAllocatedBytesForCurrentThread() - before;
+    }
+}
