@@ -2,8 +2,10 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Traffic;
 using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Health;
+using HaActors.Net.Proxy;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests;
@@ -33,6 +35,32 @@ public sealed class LargeSiteTests : ActorTest
     {
         var moves = Enumerable.Range(0, 250).Select(i => TimeSpan.FromMilliseconds(10_000 + (2 * i)));
         Assert.Equal([10.5, 11], moves.Select(now => (now + MovePerformer.UntilCount(now, TimeSpan.FromSeconds(0.5))).TotalSeconds).Distinct());
+    }
+
+    [Fact]
+    public void Reports_of_traffic_leave_out_servers_that_have_carried_nothing()
+    {
+        var gossip = Start(TrafficGossipActor.Props(Samples.Settings("h1", []), Services, Timings));
+
+        gossip.Tell(new TrafficMessages.BackendTraffic("app", [new("s1", 0, 0), new("s2", 0, 5)]));
+
+        var told = Expect<TrafficMessages.ClusterTraffic>(traffic => traffic.Reports.Any(report => report.Backend == "app"));
+        Assert.Equal(["s2"], told.Reports.Single(report => report.Backend == "app").Servers.Select(entry => entry.Server));
+    }
+
+    [Fact]
+    public void Word_of_a_backend_is_made_anew_only_for_another_reading()
+    {
+        var handler = Start(ConnectionHandlerActor.Props(Samples.Backend, Services.DataPlane, Services.Time));
+        ImmutableArray<ServerCounters> unused = [new ServerCounters("app", "s1", 0, 0, 0, 0, 0)];
+        TrafficMessages.BackendTraffic WordOn(ImmutableArray<ServerCounters> servers)
+        {
+            handler.Tell(new TrafficMessages.CountersRead(servers, 0));
+            return Expect<TrafficMessages.BackendTraffic>();
+        }
+
+        Assert.Same(WordOn(unused), WordOn(unused));
+        Assert.Equal(7, WordOn([new ServerCounters("app", "s1", 0, 7, 0, 0, 0)]).Servers[0].Total);
     }
 
     /// <summary>A search of all reports for each server would take minutes.</summary>

@@ -80,9 +80,7 @@ public static class ClusterTables
     {
         var own = traffic.Values.SelectMany(counted => counted.Servers, (counted, entry) => (counted.Backend, Entry: entry))
             .ToDictionary(each => (each.Backend, each.Entry.Server), each => each.Entry);
-        var others = (from report in everywhere.Reports where report.Node != settings.Node.Name from entry in report.Servers select (report, entry)).ToLookup(
-            each => (each.report.Backend, each.entry.Server),
-            each => (each.report.Node, each.entry.Sessions, each.entry.Total + everywhere.Before.GetValueOrDefault((each.report.Node, each.report.Backend, each.entry.Server))));
+        var others = new TrafficIndex([.. everywhere.Reports.Where(report => report.Node != settings.Node.Name)]);
         var rows = from backend in settings.Backends
                    where backends.ContainsKey(backend.Name)
                    from server in backends[backend.Name].Servers
@@ -108,7 +106,9 @@ public static class ClusterTables
         IEnumerable<(string Node, long Sessions, long Total)> SessionsOf(string backend, string server)
         {
             var entry = own.GetValueOrDefault((backend, server));
-            return others[(backend, server)].Append((settings.Node.Name, entry?.Sessions ?? 0, entry?.Total ?? 0));
+            return others.Of(backend, server)
+                .Select(each => (each.Node, each.Entry.Sessions, each.Entry.Total + everywhere.Before.GetValueOrDefault((each.Node, backend, server))))
+                .Append((settings.Node.Name, entry?.Sessions ?? 0, entry?.Total ?? 0));
         }
     }
 

@@ -9,15 +9,11 @@ internal static class TrafficTables
 {
     public static AdminMessages.TrafficTable Traffic(ServiceSettings settings, TrafficMessages.ClusterTraffic everywhere, bool withServers = true)
     {
-        var entries = (from report in everywhere.Reports
-                       from entry in report.Servers
-                       where withServers || report.Backend.Length == 0 || entry.Server.Length == 0
-                       select (report.Backend, report.Node, Entry: entry))
-            .OrderBy(each => each.Node, StringComparer.Ordinal)
-            .ToLookup(each => (each.Backend, each.Entry.Server));
-        var names = settings.Frontends.Select(frontend => ("", frontend.Name))
-            .Concat(settings.Backends.SelectMany(backend => backend.Servers.Select(server => (backend.Name, server.Name)).Append((backend.Name, ""))));
-        return new AdminMessages.TrafficTable([.. names.SelectMany(name => entries[name]).Select(each => Row(each.Backend, each.Node, each.Entry, everywhere))]);
+        var entries = new TrafficIndex(everywhere.Reports);
+        var names = settings.Frontends.Select(frontend => (Backend: "", frontend.Name)).Concat(settings.Backends.SelectMany(
+            backend => (withServers ? backend.Servers : []).Select(server => (Backend: backend.Name, server.Name)).Append((Backend: backend.Name, Name: ""))));
+        return new AdminMessages.TrafficTable(
+            [.. from name in names from each in entries.Of(name.Backend, name.Name) select Row(name.Backend, each.Node, each.Entry, everywhere)]);
     }
 
     private static AdminMessages.TrafficRow Row(string backend, string node, ClusterMessages.ServerSessions entry, TrafficMessages.ClusterTraffic everywhere)

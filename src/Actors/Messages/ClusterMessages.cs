@@ -196,6 +196,7 @@ public static class ClusterMessages
 
     /// <summary>The traffic of one backend through one node.</summary>
     /// <param name="Backend">Empty: the entries are the node's frontends, as with <see cref="Overrides"/>.</param>
+    /// <param name="Servers">One that is missing has carried nothing.</param>
     public sealed record TrafficReport(
         string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerSessions> Servers) : IClusterMessage
     {

@@ -20,6 +20,7 @@ public sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
     private readonly RepeatedFaults _handshakes;
     private readonly RepeatedFaults _ports;
     private TrafficMessages.CountersRead? _last;
+    private TrafficMessages.BackendTraffic? _said;
     private IActorRef? _drainAsker;
 
     public ConnectionHandlerActor(BackendSettings backend, IDataPlane dataPlane, TimeProvider time)
@@ -40,15 +41,25 @@ public sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
 
     private void Count(TrafficMessages.CountersRead read)
     {
-        var now = read.Servers.ToDictionary(server => server.Server);
-        Context.Parent.Tell(new TrafficMessages.BackendTraffic(_backend.Name, [.. _backend.Servers.Select(server => TrafficOf(server.Name, now.GetValueOrDefault(server.Name)))]));
-        TellErrors(now);
-        foreach (var server in read.Servers)
-            TellFaults(server, read.Timestamp);
+        // Of a backend that nobody uses the reading is the same object each time; so is the word, and nobody looks at its servers again.
+        if (_said is not null && read.Servers == _last?.Servers)
+            Context.Parent.Tell(_said);
+        else
+            TellNews(read);
 
         _last = read;
         if (_drainAsker is not null && OpenSessions == 0)
             EndDrain(0);
+    }
+
+    private void TellNews(TrafficMessages.CountersRead read)
+    {
+        var now = read.Servers.ToDictionary(server => server.Server);
+        _said = new TrafficMessages.BackendTraffic(_backend.Name, [.. _backend.Servers.Select(server => TrafficOf(server.Name, now.GetValueOrDefault(server.Name)))]);
+        Context.Parent.Tell(_said);
+        TellErrors(now);
+        foreach (var server in read.Servers)
+            TellFaults(server, read.Timestamp);
     }
 
     private void TellFaults(ServerCounters server, long timestamp)

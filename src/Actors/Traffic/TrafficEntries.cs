@@ -38,6 +38,10 @@ internal sealed class TrafficEntries
         }
     }
 
+    /// <summary>Without the servers that have carried nothing.</summary>
+    public static ImmutableArray<ClusterMessages.ServerSessions> WorthTelling(string backend, ImmutableArray<ClusterMessages.ServerSessions> entries) =>
+        backend.Length == 0 ? entries : entries.RemoveAll(entry => entry is { Server.Length: > 0, Sessions: 0, Total: 0, Waiting: 0, Counts: null });
+
     private static ClusterMessages.ServerSessions[] EntriesOf(
         TrafficMessages.BackendTraffic backend, BackendCounters? whole, Dictionary<string, ServerCounters> used)
     {

@@ -152,9 +152,10 @@ public sealed class TrafficGossipActor : ReceiveActor, IWithTimers
             new TrafficMessages.ClusterTraffic([.. _services.Sessions.Reports], _services.Sessions.Before) { CountsBefore = _services.Sessions.CountsBefore });
     }
 
+    // Cut before anything is left out: a server that moved from one piece to the next would be in neither for a moment.
     private IEnumerable<ClusterMessages.TrafficReport> Reports(string backend, IReadOnlyCollection<ClusterMessages.ServerSessions> entries) =>
         from piece in ClusterMessages.Piece.Of(entries, ServersPerMessage)
-        select new ClusterMessages.TrafficReport(_settings.Node.Name, _incarnation, _version, backend, piece.Entries)
+        select new ClusterMessages.TrafficReport(_settings.Node.Name, _incarnation, _version, backend, TrafficEntries.WorthTelling(backend, piece.Entries))
         {
             Piece = piece.Piece,
             Began = _services.Began,

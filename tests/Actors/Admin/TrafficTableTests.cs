@@ -68,13 +68,23 @@ public sealed class TrafficTableTests
         Assert.Equal((1, 10, 105, 9, 6), (back.Sessions, back.Total, back.BytesIn, back.Requests, back.Answers2xx));
     }
 
+    [Fact]
+    public void Server_that_a_new_process_has_not_used_keeps_its_counts()
+    {
+        Report("h2", began: 1, Counters);
+        Report("h2", began: 2, new DataPlaneCounters([], []));
+
+        var row = Assert.Single(Rows(), row => row.Name == "s1");
+        Assert.Equal((0, 8, 190), (row.Sessions, row.Total, row.BytesOut));
+    }
+
     private void Report(string node, long began, DataPlaneCounters counters)
     {
         var servers = new TrafficMessages.BackendTraffic("app", [.. from name in new[] { "s1", "s2" }
                                                                     let read = counters.Servers.FirstOrDefault(server => server.Server == name)
                                                                     select new TrafficMessages.ServerTraffic(name, read?.Sessions ?? 0, read?.Total ?? 0)]);
         foreach (var (backend, entries) in new TrafficEntries().Of([servers], counters))
-            _book.Take(new ClusterMessages.TrafficReport(node, began, 1, backend, [.. entries]) { Began = began });
+            _book.Take(new ClusterMessages.TrafficReport(node, began, 1, backend, TrafficEntries.WorthTelling(backend, [.. entries])) { Began = began });
     }
 
     private ImmutableArray<AdminMessages.TrafficRow> Rows(bool withServers = true) => TrafficTables.Traffic(
