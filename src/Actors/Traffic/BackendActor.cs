@@ -115,7 +115,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
         var changes = _changes.After(StateOf, _admin.StateOf);
         var candidates = _backend.Servers.Select(Candidate).ToList();
         var pool = PoolRules.PoolOf(_backend, candidates, _node.Address);
-        var starting = _backend.Servers.Any(server => StateOf(server) == HealthState.Starting);
+        var starting = candidates.Exists(server => server.State == HealthState.Starting);
         // Until a first verdict nothing is known: the data plane, which outlives the actor system, keeps the pool that it has.
         var undecided = _pool is null && pool.Servers.IsEmpty && starting;
         if (undecided && _isNew)
@@ -140,7 +140,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
         var histories = _services.Verdicts.Backends;
         if (!starting || !pool.Servers.IsEmpty)
             histories[_backend.Name] = ServerHistory.After(histories.GetValueOrDefault(_backend.Name), !failed, _services.Time);
-        Context.Parent.Tell(new HealthMessages.BackendChanged(_backend.Name, failed, [.. _backend.Servers.Select(Row)])
+        Context.Parent.Tell(new HealthMessages.BackendChanged(_backend.Name, failed, [.. candidates.Select(Row)])
         {
             History = histories.GetValueOrDefault(_backend.Name),
         });
@@ -184,14 +184,16 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>A server as check, agent, slow start and operators leave it.</summary>
-    private ServerCandidate Candidate(ServerSettings server) => new(
-        server with { MaxConnections = _changes.Grown(server, _admin.MaxConnectionsOf(server)) },
-        StateOf(server),
-        _addresses[server.Name].Address,
-        _admin.StateOf(server),
-        WeightOf(server));
-
-    private int WeightOf(ServerSettings server) => _changes.Grown(server, _admin.WeightOf(server));
+    private ServerCandidate Candidate(ServerSettings server)
+    {
+        var most = _changes.Grown(server, _admin.MaxConnectionsOf(server));
+        return new ServerCandidate(
+            most == server.MaxConnections ? server : server with { MaxConnections = most },
+            StateOf(server),
+            _addresses[server.Name].Address,
+            _admin.StateOf(server),
+            _changes.Grown(server, _admin.WeightOf(server)));
+    }
 
     // A change of weights alone is no news.
     private void LogUse(ServerPool pool)
@@ -234,18 +236,18 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
         return _admin.DownBy(server) is { } reason ? last with { Detail = $"agent: {reason}" } : last;
     }
 
-    private HealthMessages.BackendServer Row(ServerSettings server) => new(
-        server.Name,
-        server.Address,
-        WeightOf(server),
-        StateOf(server),
-        LastOf(server),
-        _times.After(server, StateOf(server), IsOverruled(server), _checks.GetValueOrDefault(server.Name)?.Since))
+    private HealthMessages.BackendServer Row(ServerCandidate candidate)
     {
-        Admin = _admin.StateOf(server),
-        History = _changes.HistoryOf(server),
-        FailedChecks = _checks.GetValueOrDefault(server.Name)?.Failed ?? 0,
-    };
+        var server = candidate.Settings;
+        var check = _checks.GetValueOrDefault(server.Name);
+        var since = _times.After(server, candidate.State, IsOverruled(server), check?.Since);
+        return new HealthMessages.BackendServer(server.Name, server.Address, candidate.Weight, candidate.State, LastOf(server), since)
+        {
+            Admin = candidate.Admin,
+            History = _changes.HistoryOf(server),
+            FailedChecks = check?.Failed ?? 0,
+        };
+    }
 
     private sealed class UpdateNow : INodeMessage
     {

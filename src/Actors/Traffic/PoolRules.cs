@@ -25,13 +25,13 @@ public static class PoolRules
         var chosen = local.Count > 0 ? backend.Balancing.Spill ? active : local
             : active.Count > 0 ? active
             : backend.Balancing.AllBackups ? open : open.Take(1).ToList();
-        return new ServerPool(backend, [.. chosen.Select(server => Entry(server) with { Overflow = local.Count > 0 && !local.Contains(server) })])
+        return new ServerPool(backend, [.. chosen.Select(server => Entry(server, overflow: local.Count > 0 && !local.Contains(server)))])
         {
-            BoundOnly = [.. usable.Except<ServerCandidate>(chosen, ReferenceEqualityComparer.Instance).Select(Entry)],
+            BoundOnly = [.. usable.Except<ServerCandidate>(chosen, ReferenceEqualityComparer.Instance).Select(server => Entry(server, overflow: false))],
         };
     }
 
-    private static PoolServer Entry(ServerCandidate server) => new(server.Settings with { Weight = server.Weight }, server.Address!);
+    private static PoolServer Entry(ServerCandidate server, bool overflow) => new(server.Settings, server.Address!) { Weight = server.Weight, Overflow = overflow };
 }
 
 /// <summary>A server and what is known of it.</summary>

@@ -158,7 +158,7 @@ internal abstract class ScheduledCheck(
     private long Interval()
     {
         var interval = _counter.Interval(check).TotalMilliseconds;
-        var part = check.SpreadPercent == 0 ? 1 : 1 + (check.SpreadPercent * ((2 * _random.NextDouble()) - 1) / 100);
+        var part = check.SpreadPercent == 0 ? 1 : 1 + (check.SpreadPercent * ((2 * Random.Shared.NextDouble()) - 1) / 100);
         if (_phase > 0)
             part += _phase - 1;
         _phase = 0;
