@@ -5,12 +5,12 @@ namespace Hocon;
 /// <summary>Keys and their fields, in the order of the text. Enumerate it to see which keys were written.</summary>
 public class HoconObject : Dictionary<string, HoconField>
 {
-    internal HoconObject(ObjectNode node, HoconPath path) : base(StringComparer.Ordinal)
+    internal HoconObject(ObjectNode node, HoconPath path) : base(node.Fields.Count, StringComparer.Ordinal)
     {
         Path = path;
         foreach (var (key, value) in node.Fields)
         {
-            var below = new HoconPath(path.Append(key));
+            var below = new HoconPath((string[])[.. path, key]);
             Add(key, new HoconField(below, new HoconValue(value, below)));
         }
     }

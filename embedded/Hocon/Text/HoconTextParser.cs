@@ -91,12 +91,12 @@ internal sealed class HoconTextParser
         _cursor.SkipLines();
 
         var owner = into;
-        foreach (var key in keys.Take(keys.Count - 1))
-            owner = Descend(owner, key, place);
+        for (var i = 0; i < keys.Count - 1; i++)
+            owner = Descend(owner, keys[i], place);
         _path.AddRange(keys);
         if (_path.Count > Limits.Depth)
             throw _cursor.Error($"objects are nested deeper than {Limits.Depth}", place);
-        var value = _values.ReadValue(FirstWord(keys));
+        var value = _values.ReadValue(() => FirstWord(keys));
         if (append)
         {
             var before = new SubstitutionTerm([.. _path], [], optional: true, _cursor.Source, place);

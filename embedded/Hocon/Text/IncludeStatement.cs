@@ -6,13 +6,13 @@ internal sealed record IncludeStatement(IncludeKind Kind, string Name, bool Requ
     private static readonly (string Word, IncludeKind Kind)[] Forms =
         [("file(", IncludeKind.File), ("url(", IncludeKind.Url), ("classpath(", IncludeKind.Resource)];
 
+    private static readonly string[] Beginnings = ["include \"", "include file(", "include url(", "include classpath(", "include required("];
+
     /// <summary>Null when the cursor stands on something else, as on a key that begins with the word.</summary>
     public static IncludeStatement? TryRead(TextCursor cursor)
     {
         var place = cursor.Mark();
-        var isInclude = new[] { "include \"", "include file(", "include url(", "include classpath(", "include required(" }
-            .Any(cursor.LooksAt);
-        if (!isInclude)
+        if (!cursor.LooksAt("include ") || !Beginnings.Any(cursor.LooksAt))
             return null;
         cursor.TrySkip("include ");
         var required = cursor.TrySkip("required(");

@@ -12,9 +12,11 @@ internal sealed class ObjectNode : Node
         Fields = fields.ToArray();
         _byKey = new Dictionary<string, Node>(Fields.Count, StringComparer.Ordinal);
         foreach (var (key, value) in Fields)
+        {
             _byKey.Add(key, value);
-        Size = 1 + Fields.Sum(field => field.Key.Length + field.Value.Size);
-        Height = 1 + Fields.Select(field => field.Value.Height).DefaultIfEmpty().Max();
+            Size += key.Length + value.Size;
+            Height = Math.Max(Height, 1 + value.Height);
+        }
     }
 
     public IReadOnlyList<KeyValuePair<string, Node>> Fields { get; }

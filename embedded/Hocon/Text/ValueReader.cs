@@ -11,7 +11,8 @@ internal sealed class ValueReader(TextCursor cursor, IReadOnlyList<string> prefi
     private int _depth;
 
     /// <summary>One value, with all the pieces that are written side by side on its line.</summary>
-    public Term ReadValue(string of)
+    /// <param name="of">Whose it is; only an error asks.</param>
+    public Term ReadValue(Func<string> of)
     {
         if (++_depth > Limits.Depth)
             throw cursor.Error($"values are nested deeper than {Limits.Depth}");
@@ -31,7 +32,7 @@ internal sealed class ValueReader(TextCursor cursor, IReadOnlyList<string> prefi
         _depth--;
         return pieces.Count switch
         {
-            0 => throw cursor.Error($"{cursor.Describe()} where the value of '{of}' must stand"),
+            0 => throw cursor.Error($"{cursor.Describe()} where the value of '{of()}' must stand"),
             1 => pieces[0],
             _ => Join(pieces, place),
         };
@@ -106,7 +107,7 @@ internal sealed class ValueReader(TextCursor cursor, IReadOnlyList<string> prefi
         {
             if (cursor.AtEnd)
                 throw cursor.Error("'[' is not closed", place);
-            items.Add(ReadValue("a list element"));
+            items.Add(ReadValue(() => "a list element"));
             var newLine = cursor.SkipLines();
             var comma = cursor.TrySkip(',');
             if (comma)

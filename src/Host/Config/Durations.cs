@@ -29,8 +29,9 @@ internal static class Durations
 
     public static bool TryParse(string text, out TimeSpan duration)
     {
-        var digits = text.TakeWhile(c => char.IsAsciiDigit(c) || c == '.').Count();
-        var unit = Units.FirstOrDefault(u => u.Unit == text[digits..].Trim());
+        var digits = text.Length - text.AsSpan().TrimStart("0123456789.").Length;
+        var word = text[digits..].Trim();
+        var unit = Array.Find(Units, u => u.Unit == word);
         duration = default;
         if (unit.Unit is null
             || !decimal.TryParse(text.AsSpan(0, digits), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
