@@ -38,8 +38,8 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         using var socket = OpenHaproxySocket(errors);
         if (socket is null)
             return ExitStatus.StartFailed;
-        // Both take most of their time to load. No cluster hears of a node whose pages have no place.
-        var opening = Task.Run(() => StatusPages.StartAsync(Settings.Admin.Http, Settings.Services.Node.Name, services.Tally));
+        // No cluster hears of a node whose pages have no place.
+        await using var pages = new StatusPages(Settings.Admin.Http, Settings.Services.Node.Name, services.Tally);
         Incarnation incarnation;
         try
         {
@@ -52,7 +52,6 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
             return ExitStatus.BadConfiguration;
         }
 
-        await using var pages = await opening;
         var started = incarnation.StartFailureAsync(StartLimit);
         _ = SearchAsync(incarnation, wasRemoved: false);
         await Task.WhenAny(started, signals.StopRequested);

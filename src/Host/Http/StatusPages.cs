@@ -2,6 +2,7 @@ using HaActors.Actors.Admin;
 using HaActors.Host.Commands;
 using HaActors.Host.Config;
 using HaActors.Host.Http.Live;
+using HaActors.Host.Logging;
 using HaActors.Net.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -25,21 +26,34 @@ internal sealed class StatusPages : IAsyncDisposable
     /// <summary>For the head of a request, once it has begun.</summary>
     private static readonly TimeSpan HeadLimit = TimeSpan.FromSeconds(5);
 
+    /// <summary>If no visitor has come by then. Not only when one does: that may be at a time when the disk or the processors are in trouble.</summary>
+    private static readonly TimeSpan LoadAfter = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(1);
 
     private static readonly CommandResult NotYet = new(false, "this node is not in service yet");
 
-    private readonly WebApplication? _server;
     private readonly string _node;
     private readonly Tally _tally;
     private readonly CancellationTokenSource _stop = new();
+    private readonly PagePort? _port;
+    private readonly Task<WebApplication?> _server = Task.FromResult<WebApplication?>(null);
     private volatile NodeConsole? _console;
 
-    private StatusPages(StatusPageSettings? settings, string node, Tally tally)
+    /// <param name="settings">Null: no pages.</param>
+    /// <param name="node">Name of this node, for the heading.</param>
+    /// <param name="tally">Counts whom they refuse; null: nobody wants to know.</param>
+    /// <exception cref="System.Net.Sockets.SocketException">The endpoint cannot be had.</exception>
+    public StatusPages(StatusPageSettings? settings, string node, Tally? tally = null)
     {
-        _node = node;
-        _tally = tally;
-        _server = settings is null ? null : Build(settings);
+        (_node, _tally) = (node, tally ?? new Tally());
+        if (settings is null)
+            return;
+        var port = _port = new PagePort(settings.Endpoint);
+        Address = new Uri($"{(settings.Certificate is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps)}://{port.Endpoint}");
+        var history = new TrafficHistory(() => _console, TimeProvider.System);
+        _ = history.FollowAsync(_stop.Token);
+        _server = Task.Run(() => ServeAsync(settings, port, history));
     }
 
     /// <summary>Who answers; null: the node is not in service yet.</summary>
@@ -49,44 +63,58 @@ internal sealed class StatusPages : IAsyncDisposable
     }
 
     /// <summary>Where the pages are, with the port that was given; null: nowhere.</summary>
-    public Uri? Address => _server is null ? null : new Uri(_server.Urls.Single());
-
-    /// <param name="settings">Null: no pages.</param>
-    /// <param name="node">Name of this node, for the heading.</param>
-    /// <param name="tally">Counts whom they refuse; null: nobody wants to know.</param>
-    /// <exception cref="IOException">The endpoint is taken.</exception>
-    public static async Task<StatusPages> StartAsync(StatusPageSettings? settings, string node, Tally? tally = null)
-    {
-        var pages = new StatusPages(settings, node, tally ?? new Tally());
-        if (pages._server is { } server)
-            await server.StartAsync();
-        return pages;
-    }
+    public Uri? Address { get; }
 
     public async ValueTask DisposeAsync()
     {
-        if (_server is null)
-            return;
         // Those who look on would have the server wait for them.
         await _stop.CancelAsync();
-        using var limit = new CancellationTokenSource(StopLimit);
-        await _server.StopAsync(limit.Token);
-        await _server.DisposeAsync();
+        if (await _server is { } server)
+        {
+            using var limit = new CancellationTokenSource(StopLimit);
+            await server.StopAsync(limit.Token);
+            await server.DisposeAsync();
+        }
+
+        _port?.Dispose();
     }
 
-    private WebApplication Build(StatusPageSettings settings)
+    /// <returns>Null: the node has stopped before anybody came, or the server cannot run, which was said.</returns>
+    private async Task<WebApplication?> ServeAsync(StatusPageSettings settings, PagePort port, TrafficHistory history)
+    {
+        try
+        {
+            await port.AwaitVisitorAsync(LoadAfter, _stop.Token);
+            var server = Build(settings, port, history);
+            await server.StartAsync();
+            return server;
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+        catch (Exception e)
+        {
+            // The node may own addresses by now, which matter more.
+            HostLog.Current.Error("host", $"no pages on {port.Endpoint}: {e.GetBaseException().Message}");
+            port.Dispose();
+            return null;
+        }
+    }
+
+    private WebApplication Build(StatusPageSettings settings, PagePort port, TrafficHistory history)
     {
         var visitors = new PageVisitors(_tally);
         // The other builders obey an appsettings.json in the working directory, and watch every folder below it for one: of a service, the whole machine.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<IHostLifetime, ProcessLifetime>();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.CreateBoundListenSocket = _ => port.Socket).ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.RequestHeadersTimeout = HeadLimit;
             kestrel.Limits.MaxRequestBodySize = 0;
-            kestrel.Listen(settings.Endpoint, listener =>
+            kestrel.Listen(port.Endpoint, listener =>
             {
                 // Before TLS, whose handshake may be silent, too.
                 listener.Use(next => connection => visitors.AdmitAsync(connection, next));
@@ -103,7 +131,7 @@ internal sealed class StatusPages : IAsyncDisposable
         app.Use(visitors.AnswerAsync);
         app.MapGet(Alive, () => Results.Text("alive\n"));
         app.MapGet("/tables", PageAsync);
-        MapLivePage(app);
+        MapLivePage(app, history);
         // HAProxy's path under any page, and one for those who cannot ask for it.
         app.MapGet("/;csv", CsvAsync);
         app.MapGet("/stats;csv", CsvAsync);
@@ -114,11 +142,9 @@ internal sealed class StatusPages : IAsyncDisposable
         return app;
     }
 
-    private void MapLivePage(WebApplication app)
+    private void MapLivePage(WebApplication app, TrafficHistory history)
     {
         var guard = new OrderGuard(_node);
-        var history = new TrafficHistory(() => _console, TimeProvider.System);
-        _ = history.FollowAsync(_stop.Token);
         var stream = new LiveStream(_node, new LiveFeed(() => _console, history, TimeProvider.System), guard, _tally, _stop.Token);
         PageFiles.Map(app, () => _console is not null, PageAsync);
         app.MapGet("/live", stream.SendAsync);

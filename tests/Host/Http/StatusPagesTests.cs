@@ -27,10 +27,11 @@ public sealed class StatusPagesTests : IAsyncLifetime
     private readonly HttpClient _client = new() { Timeout = Generous };
     private StatusPages _pages = null!;
 
-    public async Task InitializeAsync()
+    public Task InitializeAsync()
     {
-        _pages = await StatusPages.StartAsync(AnyPort, "h<1>");
+        _pages = new StatusPages(AnyPort, "h<1>");
         _client.BaseAddress = _pages.Address;
+        return Task.CompletedTask;
     }
 
     public async Task DisposeAsync()
@@ -118,7 +119,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [Fact]
     public async Task Without_an_endpoint_nothing_listens()
     {
-        await using var none = await StatusPages.StartAsync(null, "h1");
+        await using var none = new StatusPages(null, "h1");
         Assert.Null(none.Address);
     }
 
@@ -130,7 +131,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("guest:guest", HttpStatusCode.OK)]
     public async Task Pages_with_logins_are_for_those_who_have_one(string? login, HttpStatusCode expected)
     {
-        await using var pages = await StatusPages.StartAsync(AnyPort with { Logins = ["admin:p@ss:word", "guest:guest"] }, "h1");
+        await using var pages = new StatusPages(AnyPort with { Logins = ["admin:p@ss:word", "guest:guest"] }, "h1");
         pages.Console = Console();
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(pages.Address!, "/vip.json"));
         if (login is not null)
@@ -147,7 +148,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     public async Task Wrong_logins_are_counted_and_make_the_next_ones_slow()
     {
         var tally = new Tally();
-        await using var pages = await StatusPages.StartAsync(AnyPort with { Logins = ["admin:right"] }, "h1", tally);
+        await using var pages = new StatusPages(AnyPort with { Logins = ["admin:right"] }, "h1", tally);
         pages.Console = Console();
         var start = Stopwatch.GetTimestamp();
         Assert.Equal(HttpStatusCode.Unauthorized, await LogInAsync(pages, "admin:wrong"));
@@ -170,7 +171,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("status.example:9000", HttpStatusCode.OK)]
     public async Task Pages_without_logins_are_for_those_who_ask_for_this_machine(string host, HttpStatusCode expected)
     {
-        await using var pages = await StatusPages.StartAsync(AnyPort with { Hosts = ["status.example"] }, "h1");
+        await using var pages = new StatusPages(AnyPort with { Hosts = ["status.example"] }, "h1");
         pages.Console = Console();
         foreach (var (path, status) in new[] { ("/vip.json", expected), ("/metrics", expected), ("/alive", HttpStatusCode.OK) })
         {
@@ -208,7 +209,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
         var (first, second) = (authority.Issue("first"), authority.Issue("second"));
         var (chain, key) = (Path.Combine(authority.Folder, "site.pem"), Path.Combine(authority.Folder, "site.pem.key"));
         Use(first);
-        await using var pages = await StatusPages.StartAsync(AnyPort with { Certificate = new TlsCertificate(chain, key, [], "") }, "h1");
+        await using var pages = new StatusPages(AnyPort with { Certificate = new TlsCertificate(chain, key, [], "") }, "h1");
 
         Assert.Equal("CN=first", await SubjectAsync(pages.Address!));
         Use(second);

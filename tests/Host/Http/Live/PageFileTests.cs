@@ -17,7 +17,7 @@ public sealed partial class PageFileTests
     [Fact]
     public async Task Every_file_that_the_page_names_is_served_by_the_node()
     {
-        await using var pages = await StatusPages.StartAsync(new StatusPageSettings(new IPEndPoint(IPAddress.Loopback, 0), [], null), "h1");
+        await using var pages = new StatusPages(new StatusPageSettings(new IPEndPoint(IPAddress.Loopback, 0), [], null), "h1");
         using var client = new HttpClient { BaseAddress = pages.Address, DefaultRequestHeaders = { { "Accept", "text/html" } } };
         using var first = await client.GetAsync("/");
         Assert.Contains("frame-ancestors 'none'", first.Headers.GetValues("Content-Security-Policy").Single());

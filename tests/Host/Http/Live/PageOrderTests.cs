@@ -23,11 +23,12 @@ public sealed class PageOrderTests : IAsyncLifetime
     private readonly HttpClient _client = new() { Timeout = Generous };
     private StatusPages _pages = null!;
 
-    public async Task InitializeAsync()
+    public Task InitializeAsync()
     {
-        _pages = await StartAsync("alice:secret");
+        _pages = Start("alice:secret");
         _client.BaseAddress = _pages.Address;
         _client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes("alice:secret")));
+        return Task.CompletedTask;
     }
 
     public async Task DisposeAsync()
@@ -103,7 +104,7 @@ public sealed class PageOrderTests : IAsyncLifetime
     [Fact]
     public async Task Without_logins_the_page_is_read_only()
     {
-        await using var pages = await StartAsync();
+        await using var pages = Start();
         using var visitor = new HttpClient { Timeout = Generous, BaseAddress = pages.Address };
         Assert.Equal("", await TokenAsync(visitor));
         using var answer = await visitor.PostAsync(Move, null);
@@ -115,7 +116,7 @@ public sealed class PageOrderTests : IAsyncLifetime
     [Fact]
     public async Task Node_stops_although_somebody_looks()
     {
-        var pages = await StartAsync();
+        var pages = Start();
         using var visitor = new HttpClient { Timeout = Generous, BaseAddress = pages.Address };
         using var stream = new StreamReader(await visitor.GetStreamAsync("/live"));
         string? line;
@@ -128,9 +129,9 @@ public sealed class PageOrderTests : IAsyncLifetime
         await stream.ReadToEndAsync();
     }
 
-    private async Task<StatusPages> StartAsync(params string[] logins)
+    private StatusPages Start(params string[] logins)
     {
-        var pages = await StatusPages.StartAsync(new StatusPageSettings(new IPEndPoint(IPAddress.Loopback, 0), [.. logins], null), "h1");
+        var pages = new StatusPages(new StatusPageSettings(new IPEndPoint(IPAddress.Loopback, 0), [.. logins], null), "h1");
         pages.Console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(_book))), Generous, Reading.Reloader());
         return pages;
     }
