@@ -145,7 +145,7 @@ public sealed class ReloadTests
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
-        await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers.Length == 2, "both are up");
+        await AllUpAsync(node, servers: 2);
         await ReloadAsync(node, With(node, 2, Samples.Backend with { Servers = [Samples.Backend.Servers[1]] }));
 
         var later = Samples.Backend with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } };
@@ -209,7 +209,7 @@ public sealed class ReloadTests
             Servers = [.. Samples.Backend.Servers.Select(server => server with { Health = ServerHealthSettings.None with { Track = [new ServerName("app", server.Name)] } })],
         };
         await ReloadAsync(node, With(node, 2, Samples.Backend) with { Backends = [Samples.Backend, trackers] });
-        await TestCluster.UntilAsync(() => node.DataPlane.Pools.TryGetValue("app-tls", out var pool) && pool.Servers.Length == 2, "both are up");
+        await AllUpAsync(node, servers: 4);
 
         // Nothing new is found out about s2.
         var late = ServerHealthSettings.None with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } };
@@ -250,6 +250,11 @@ public sealed class ReloadTests
 
     private static ServiceSettings With(TestNode node, int revision, BackendSettings backend) =>
         Samples.Settings(node.Name, Samples.Vips(6)) with { Revision = revision, Backends = [backend] };
+
+    /// <summary>By their verdicts: the pool of a new backend has its servers before anybody has judged them.</summary>
+    private static Task AllUpAsync(TestNode node, int servers) => TestCluster.UntilAsync(
+        async () => (await node.AskAsync<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows.Count(row => row.State == "up") == servers,
+        "all servers are up");
 
     private static async Task<string> StateAsync(TestNode node, string viewpoint, string server) =>
         (await node.AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance)).Rows
