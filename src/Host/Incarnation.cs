@@ -47,6 +47,9 @@ internal sealed class Incarnation
     /// <summary>Ends when the actor system has ended, for whatever reason.</summary>
     public Task Ended => _system.WhenTerminated;
 
+    /// <summary>Whether it will join no cluster any more. Without a network its end comes seconds later.</summary>
+    public bool IsEnding => Ended.IsCompleted || Cluster.Get(_system).IsTerminated;
+
     /// <summary>It belongs to no cluster yet.</summary>
     public static Incarnation Start(Reloader reloader, NodeServices services)
     {

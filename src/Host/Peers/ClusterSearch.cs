@@ -33,7 +33,7 @@ internal sealed class ClusterSearch(HostSettings settings, Incarnation incarnati
     private long _silentSince;
     private bool _toldOutside;
 
-    private bool IsOver => stop.IsCompleted || incarnation.Ended.IsCompleted;
+    private bool IsOver => stop.IsCompleted || incarnation.IsEnding;
 
     /// <summary>Goes on until the incarnation ends.</summary>
     /// <returns>Whether this node has left its cluster for another one.</returns>
@@ -48,6 +48,10 @@ internal sealed class ClusterSearch(HostSettings settings, Incarnation incarnati
                     await JoinAsync(Stopwatch.GetElapsedTime(start));
                 else if (await BetterThanAsync(own) is { } other)
                     return Leave(own, other);
+            }
+            catch (Exception) when (IsOver)
+            {
+                break;
             }
             catch (Exception e)
             {
