@@ -66,10 +66,16 @@ internal static class ThreeNodes
         Survive(story, site, others, lost, () => LabNetwork.SetCable(lost.Name, plugged: false));
         // A dead server gets requests until its checks have failed, which says nothing about the return.
         story.Await(StartLimit, $"the servers of {lost.Name} are out of use", () => others.All(node => node.Show("lb").Count(row => row["state"] == "down") == ServersPerNode));
+        // One that returns in the moment in which it is given up may take an address by its former plan, which costs a move more.
+        story.Await(StartLimit, $"the others plan without {lost.Name}", () => others.All(node => PlansWithout(node, lost)));
 
         story.Step($"{lost.Name} is plugged in again");
         Return(story, site, () => LabNetwork.SetCable(lost.Name, plugged: true));
+        story.Check(!File.ReadAllText(lost.Log).Contains("cannot look for other clusters", StringComparison.Ordinal), $"{lost.Name} has not tried to found a cluster while it was ending");
     }
+
+    private static bool PlansWithout(LabNode node, LabNode lost) =>
+        node.Show("vip") is { Count: > 0 } rows && rows.All(row => !row["ranking"].Split(' ').Contains(lost.Name));
 
     private static void Serve(StoryTeller story, LabSite site)
     {
