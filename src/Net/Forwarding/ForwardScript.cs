@@ -52,6 +52,9 @@ internal sealed class ForwardScript
     /// <summary>The same of counters s0, s1 …</summary>
     public IReadOnlyList<(string Backend, string Server)> Servers => _servers;
 
+    /// <summary>Whether connections go on here that began at another node.</summary>
+    public bool TakesOver => _pools.Any(GoesOn);
+
     public override string ToString() => _text.ToString();
 
     private void WriteServers(ServerPool pool, IGrouping<bool, PoolServer> family)
@@ -90,9 +93,8 @@ internal sealed class ForwardScript
         {
             if (PoolOf(frontend) is not { } pool || !pool.Servers.Any(server => IsV4(server.Endpoint) == match.IsV4))
                 continue;
-            // A connection that Linux does not know is nobody's, as its server would not know it either; but where each client has its server and that sees the client
-            // alone, it goes on through whichever node. It may be the proxy's, too, which had the frontend before a reload.
-            var goesOn = pool is { Balance: BalanceAlgorithm.Source, Balancing.SourceClient: true };
+            // What Linux does not know may be the proxy's, too, which had the frontend before a reload.
+            var goesOn = GoesOn(pool);
             if (goesOn && match.Protocol == "tcp")
                 Rule("binds", $"{match.Arriving} {Flags} != syn socket wildcard 0 accept");
             var rule = $"{match.Arriving}{(goesOn || match.Protocol == "udp" ? "" : $" {Flags} == syn")} counter name f{Frontends.IndexOf(frontend.Name)} goto {ChainOf(pool, match.IsV4)}";
@@ -141,6 +143,12 @@ internal sealed class ForwardScript
         Rule("refuse", "ct direction reply accept");
         foreach (var (_, match) in _matches)
             Rule("refuse", $"{match.Arriving} {(match.Protocol == "tcp" ? $"{Flags} == syn reject with tcp reset" : "reject")}");
+        // A packet that tracking cannot place is not translated. This machine would answer it with a reset, and end a connection that goes on through another node.
+        foreach (var (_, match) in _matches.Where(pair => pair.Match.Protocol == "tcp" && GoesOn(PoolOf(pair.Frontend))))
+        {
+            Rule("refuse", $"{match.Arriving} ct state invalid socket wildcard 0 accept");
+            Rule("refuse", $"{match.Arriving} ct state invalid drop");
+        }
     }
 
     private void Hook(string chain, string hook) => _text.Append($"add chain inet {Table} {chain} {{ {hook}; policy accept; }}\n");
@@ -150,6 +158,12 @@ internal sealed class ForwardScript
     private ServerPool? PoolOf(FrontendSettings frontend) => _pools.FirstOrDefault(pool => pool.Name == frontend.Backend);
 
     private string ChainOf(ServerPool pool, bool isV4) => $"b{_pools.IndexOf(pool)}_{(isV4 ? 4 : 6)}";
+
+    /// <summary>
+    /// A connection that Linux does not know is nobody's, as its server would not know it either. But where each client has its server and that sees the client
+    /// alone, it goes on through whichever node.
+    /// </summary>
+    private static bool GoesOn(ServerPool? pool) => pool is { Balance: BalanceAlgorithm.Source, Balancing.SourceClient: true };
 
     private static bool IsV4(IPEndPoint endpoint) => endpoint.AddressFamily == AddressFamily.InterNetwork;
 }

@@ -23,13 +23,15 @@ public sealed class KernelForwarding : IDisposable
     private const int OldestReading = 10_000;   // ms; somebody may wait for the last connection to end
 
     private const string TableState = $"table {ForwardScript.Table} of nftables";
+    private const string ForwardingOfV6 = "net/ipv6/conf/all/forwarding";
 
     private readonly BlockingCollection<Action> _work = [];
     private readonly ForwardBook _book = new();
     private readonly ForwardCounts _counts = new();
     private readonly Action<string> _notice;
     private readonly Nft _nft;
-    private readonly IpForwarding _forwarding;
+    private readonly KernelSwitch _forwarding;
+    private readonly KernelSwitch _liberal;
     private readonly KernelStates _states;
     private readonly Thread _thread;
     private CrashGuard? _guard;
@@ -46,12 +48,13 @@ public sealed class KernelForwarding : IDisposable
     public KernelForwarding(SystemNews news, Action<string> notice, bool ownsTables = true)
     {
         (_notice, _nft, _states) = (notice, new Nft(ownsTables), new KernelStates(news));
-        _forwarding = new IpForwarding(_nft);
+        (_forwarding, _liberal) = (KernelSwitch.Forwarding(_nft), KernelSwitch.LiberalTracking(_nft));
         // Now, as it needs one of the lowest descriptors; and a former run may have left something.
         if (!_nft.Owns)
             _ = _nft.TryRun($"delete table inet {ForwardScript.Table}\n", out _);
         Descriptor = _nft.Descriptor;
         _forwarding.Restore();
+        _liberal.Restore();
         _thread = new Thread(Run) { Name = "ha-forward", IsBackground = true };
         _thread.Start();
     }
@@ -84,7 +87,7 @@ public sealed class KernelForwarding : IDisposable
     {
         var refusal = Do(() =>
         {
-            if (frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? []).Any(bind => bind.AddressFamily == AddressFamily.InterNetworkV6) && IpForwarding.ObstacleOfV6() is { } obstacle)
+            if (frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? []).Any(bind => bind.AddressFamily == AddressFamily.InterNetworkV6) && ObstacleOfV6() is { } obstacle)
                 return obstacle;
             var undo = _book.Begin(frontend);
             _serving = [];
@@ -206,12 +209,28 @@ public sealed class KernelForwarding : IDisposable
         ForwardedFlows.AreThere = true;
         Ports = [.. _book.Open.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
         _states.Keep(_forwarding.State);
+        if (script.TakesOver)
+            TrackLiberally();
         if (!_nft.Owns)
             _states.Keep(new KernelState(TableState, () => _nft.Has("inet", ForwardScript.Table), () => Load(script)));
         Follow(Redirect);
         Follow(Look);
         return null;
     }
+
+    private void TrackLiberally()
+    {
+        if (_liberal.TurnOn() is { } refusal)
+            Say($"Connections that come back from another node may hang: {refusal}");
+        else
+            _states.Keep(_liberal.State);
+        Guard();
+    }
+
+    /// <summary>Why nothing of IPv6 is passed on; null: it is. Turning that on can cost a machine its routes, so it is the operator's to do.</summary>
+    private static string? ObstacleOfV6() => SystemSettings.Has(ForwardingOfV6) && SystemSettings.Read(ForwardingOfV6) != 0
+        ? null
+        : "net.ipv6.conf.all.forwarding is 0: set it to 1, and accept_ra to 2 where routes come from a router";
 
     private string? Load(ForwardScript script)
     {
@@ -273,8 +292,10 @@ public sealed class KernelForwarding : IDisposable
     {
         _ = _nft.TryRun($"delete table inet {ForwardScript.Table}\n", out _);
         _states.Forget(_forwarding.State.What);
+        _states.Forget(_liberal.State.What);
         _states.Forget(TableState);
         _forwarding.Restore();
+        _liberal.Restore();
         _script = null;
         ForwardedFlows.AreThere = false;
         _guard?.Watch([]);
@@ -282,7 +303,7 @@ public sealed class KernelForwarding : IDisposable
 
     private void Guard()
     {
-        ImmutableArray<string> items = [.. _forwarding.GuardItems, .. _nft.Owns ? [] : (string[])[$"inet:{ForwardScript.Table}"]];
+        ImmutableArray<string> items = [.. _forwarding.GuardItems, .. _liberal.GuardItems, .. _nft.Owns ? [] : (string[])[$"inet:{ForwardScript.Table}"]];
         if (!items.IsEmpty)
             _guard ??= CrashGuard.TryStart(out _);
         _guard?.Watch(items);

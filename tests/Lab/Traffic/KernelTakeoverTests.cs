@@ -16,7 +16,36 @@ public sealed class KernelTakeoverTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
-    public void Connections_outlive_the_node_that_they_went_through()
+    public void Connections_outlive_the_node_that_they_went_through() => KeepsAllThrough((owner, other, _) =>
+    {
+        owner.Kill();
+        Until(() => Holds(other), $"{other.Name} takes it");
+    });
+
+    /// <summary>So it is for a moment at each takeover, as one of the two addresses moves first.</summary>
+    [SkippableFact]
+    public void Connections_go_on_while_each_direction_has_another_node() => KeepsAllThrough((owner, other, goOn) =>
+    {
+        foreach (var node in new[] { other, owner })
+        {
+            LeadServersTo(node);
+            goOn();
+        }
+    });
+
+    [SkippableFact]
+    public void Connections_go_on_through_a_node_that_had_them_before() => KeepsAllThrough((owner, other, goOn) =>
+    {
+        foreach (var (from, to) in new[] { (owner, other), (other, owner) })
+        {
+            Assert.Equal(0, from.Pbm("vip", "move", "-vip", "outside", "-node", to.Name).Status);
+            Until(() => Holds(to) && !Holds(from), $"{to.Name} takes it");
+            goOn();
+        }
+    });
+
+    /// <param name="happening">Gets the owner, the other node, and what waits until all connections have carried more.</param>
+    private static void KeepsAllThrough(Action<LabNode, LabNode, Action> happening)
     {
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), (Client, "10.77.0.3/24"), ("s1", "10.79.0.1/24"), ("s2", "10.79.0.2/24"));
@@ -63,23 +92,41 @@ public sealed class KernelTakeoverTests
         using var news = Feed.Listen(Client, Address, 81);
         Assert.NotEqual(0, news.Receive(new byte[100]));
         var (owner, other) = Holds(a) ? (a, b) : (b, a);
-        owner.Kill();
-        Until(() => Holds(other), $"{other.Name} takes it");
-        var after = crowd.Answers;
-        Until(() => crowd.Answers > after + 80, "all go on");
-        // More than was on its way: the server alone speaks, so that its packets are the first that the new owner sees.
-        for (var got = 0; got < 1000;)
+        CrowdResult result;
+        try
         {
-            var more = news.Receive(new byte[100]);
-            Assert.NotEqual(0, more);
-            got += more;
+            happening(owner, other, GoOn);
+            GoOn();
+        }
+        finally
+        {
+            result = crowd.Stop();
         }
 
-        var result = crowd.Stop();
-
-        Assert.DoesNotContain(result.Errors, error => error.Contains(" long ", StringComparison.Ordinal));
+        Assert.True(!result.Errors.Any(error => error.Contains(" long ", StringComparison.Ordinal)), string.Join('\n', result.Errors));
         Assert.Equal(8, result.Opened);
         Assert.Equal($"{server} 10.77.0.3", talk.Ask());
+
+        void GoOn()
+        {
+            var after = crowd.Answers;
+            Until(() => crowd.Answers > after + 80, "all go on");
+            // More than was on its way: the server alone speaks, so that its packets are the first that a new owner sees.
+            for (var left = news.Available + 200; left > 0;)
+            {
+                var more = news.Receive(new byte[100]);
+                Assert.NotEqual(0, more);
+                left -= more;
+            }
+        }
+    }
+
+    /// <summary>Whoever has their gateway's address.</summary>
+    private static void LeadServersTo(LabNode node)
+    {
+        var mac = Programs.RunIn(node.Name, "cat", "/sys/class/net/eth1/address").Output.Trim();
+        foreach (var server in new[] { "s1", "s2" })
+            Shell.Run("ip", "-n", LabNetwork.Namespace(server), "neigh", "replace", Gateway, "lladdr", mac, "dev", "eth1", "nud", "permanent");
     }
 
     private static bool Holds(LabNode node) => LabNetwork.Addresses(node.Name).Contains(Address);

@@ -46,6 +46,25 @@ public sealed class KernelForwardingTests
         bool HasLostTable() => losses.Contains($"table {ForwardScript.Table} of nftables");
     });
 
+    [SkippableTheory]
+    [InlineData(BalanceAlgorithm.Source, 1)]
+    [InlineData(BalanceAlgorithm.RoundRobin, 0)]
+    public Task Tracking_is_liberal_only_while_connections_may_come_from_another_node(BalanceAlgorithm balance, int expected) => Run(nft =>
+    {
+        const string liberal = "net/netfilter/nf_conntrack_tcp_be_liberal";
+        using (var forwarding = new KernelForwarding(new SystemNews(), _ => { }))
+        {
+            forwarding.Replace(new ServerPool("app", balance, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]) { Balancing = new() { SourceClient = true } });
+            forwarding.Open(Frontend("10.0.0.1:80"));
+            Assert.Equal(expected, SystemSettings.Read(liberal));
+            Assert.Equal(expected == 1, Rules(nft).Contains("ct state invalid drop", StringComparison.Ordinal));
+        }
+
+        Assert.Equal(0, SystemSettings.Read(liberal));
+        Assert.True(nft.TryRun("list tables", out var tables));
+        Assert.Equal("", tables);
+    });
+
     /// <summary>Whoever drains a node waits for the reading that has no connections.</summary>
     [Theory]
     [InlineData(0, 100)]
@@ -89,7 +108,7 @@ public sealed class KernelForwardingTests
     [SkippableFact]
     public Task Next_run_undoes_what_one_without_a_guard_has_left() => Run(nft =>
     {
-        Assert.True(nft.TryRun($"add table inet {IpForwarding.Table}\nadd table inet {ForwardScript.Table}", out _));
+        Assert.True(nft.TryRun($"add table inet {KernelSwitch.ForwardingTable}\nadd table inet {ForwardScript.Table}", out _));
         SystemSettings.Write(IpForward, 1);
 
         new KernelForwarding(new SystemNews(), _ => { }, ownsTables: false).Dispose();
