@@ -9,6 +9,7 @@ using HaActors.Host.Commands;
 using HaActors.Host.Config;
 using HaActors.Host.Peers;
 using HaActors.Host.Petabridge;
+using HaActors.Host.Timers;
 using HaActors.Net.Model;
 
 namespace HaActors.Host;
@@ -59,6 +60,8 @@ internal sealed class Incarnation
             services = services with { ClusterCertificate = tls.EndOf(identity.Certificate, settings.Services.Node.Name) };
 
         var system = SystemOf(settings, identity, lost: new LostPeers(services.Redundancy.SuspectNode));
+        var cluster = Cluster.Get(system);
+        (system.Scheduler as SleepingScheduler)?.ClusterPace.Follow(() => cluster.State);
         var guardian = system.ActorOf(NodeGuardian.Props(reloader.InForce, services, new NodeTimings()), GuardianName);
         var console = new NodeConsole(guardian, CommandLimit, reloader);
         Management.Start(system, console);

@@ -45,6 +45,7 @@ internal static class AkkaConfigBuilder
                 # The host decides whom to join (JoinRules). A new process at the address of a dead one waits until that is removed.
                 seed-nodes = []
                 retry-unsuccessful-join-after = 200ms
+                # While something changes; see ClusterPace.
                 gossip-interval = 250ms
                 leader-actions-interval = 250ms
                 unreachable-nodes-reaper-interval = 500ms

@@ -33,6 +33,8 @@ public sealed class SleepingScheduler : SchedulerBase, IDateTimeOffsetNowTimePro
         new Thread(Run) { Name = "ha-timers", IsBackground = true }.Start();
     }
 
+    internal ClusterPace ClusterPace { get; } = new();
+
     public override TimeSpan MonotonicClock => Stopwatch.GetElapsedTime(_start);
 
     public override TimeSpan HighResMonotonicClock => MonotonicClock;
@@ -57,7 +59,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDateTimeOffsetNowTimePro
         Add(delay, TimeSpan.Zero, () => receiver.Tell(message, sender), cancelable);
 
     protected override void InternalScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Add(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
+        Add(initialDelay, interval, ClusterPace.Pace(message, () => receiver.Tell(message, sender), () => MonotonicClock), cancelable);
 
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) => Add(delay, TimeSpan.Zero, action, cancelable);
 
