@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Actor.Internal;
 using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
@@ -124,9 +125,11 @@ internal sealed class Incarnation
         if (settings.Akka.Length > 0)
             all = ConfigurationFactory.ParseString(settings.Akka).WithFallback(all);
 
-        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(last).WithFallback(all)));
-        setup = identity is null ? setup : setup.And(identity);
-        return ActorSystem.Create(settings.Cluster.Name, lost is null ? setup : setup.And(lost));
+        var setup = identity is null ? ActorSystemSetup.Empty : ActorSystemSetup.Empty.And(identity);
+        // ActorSystem.Create does the same, but first looks for an app.config that it would not use. Loading the XML code for that is 3 % of a start.
+        var system = new ActorSystemImpl(settings.Cluster.Name, ConfigurationFactory.ParseString(last).WithFallback(all), lost is null ? setup : setup.And(lost));
+        system.Start();
+        return system;
     }
 
     /// <summary>As <see cref="MembersAroundAsync"/>, by any actor system.</summary>
