@@ -130,7 +130,7 @@ publish() {
     log=$(mktemp)
     # Into an empty folder, as files of an older build would stay; beside the old one, which may be in use.
     rm -rf "$artifacts/app/$2.new"
-    # Compiled ahead of time if the registry has the compiler for it; else the same program, which starts slower.
+    # Compiled ahead of time if the registry has the compiler and the runtime for it; else the same program, which starts slower.
     for ready in true false; do
         patiently "building $2" "$log" dotnet publish "$1" -c Release -o "$artifacts/app/$2.new" -v quiet -p:HaReadyToRun=$ready && break
         [ $ready = true ] || { cat "$log" >&2; rm -f "$log"; die "building $2 failed"; }

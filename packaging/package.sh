@@ -44,16 +44,18 @@ files=$work/deb/usr/lib/haactors/files
 mkdir -p "$files"
 log=$work/log
 
-# publish_whole PROJECT: with the runtime.
+# publish_whole PROJECT SWITCH...: with the runtime.
 publish_whole() {
-    patiently "compiling $1 for $runtime" "$log" dotnet publish "$1" -c Release -r "$runtime" --self-contained true -p:PublishReadyToRun=true -o "$files" -v quiet \
+    patiently "compiling $1 for $runtime" "$log" dotnet publish "$@" -c Release -r "$runtime" -o "$files" -v quiet \
         || { cat "$log" >&2; die "compiling $1 failed"; }
 }
-publish_whole src/Host
-publish_whole embedded/pbm
+publish_whole embedded/pbm --self-contained true -p:PublishReadyToRun=true
+# The two share the runtime as the node has it, with a part of it in its image (src/Host/Precompiled.props).
+rm "$files"/System.*.dll "$files"/netstandard.dll
+publish_whole src/Host -p:HaReadyToRun=true
 # For debuggers, profilers and other garbage collectors only.
 rm -f "$files"/*.pdb "$files"/*.xml "$files"/libmscordbi.so "$files"/libmscordaccore.so "$files"/libcoreclrtraceptprovider.so "$files"/createdump "$files"/libclrgc*.so
-dotnet run packaging/prune.cs "$files" haactors pbm System.Private.CoreLib >"$log" 2>&1 </dev/null || { cat "$log" >&2; die "prune.cs failed"; }
+dotnet run packaging/prune.cs "$files" haactors haactors.r2r pbm System.Private.CoreLib >"$log" 2>&1 </dev/null || { cat "$log" >&2; die "prune.cs failed"; }
 find "$files" -type f -exec chmod 644 {} +
 chmod 755 "$files/haactors" "$files/pbm"
 

@@ -14,6 +14,9 @@ while (open.TryPop(out var name))
     if (!File.Exists(file) || !kept.Add(file))
         continue;
     using var image = new PEReader(File.OpenRead(file));
+    // An image of compiled code is no assembly.
+    if (!image.HasMetadata)
+        continue;
     var metadata = image.GetMetadataReader();
     foreach (var reference in metadata.AssemblyReferences)
         open.Push(metadata.GetString(metadata.GetAssemblyReference(reference).Name));
