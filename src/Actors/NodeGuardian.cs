@@ -104,8 +104,8 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
         _gossip = Context.ActorOf(GossipActor.Props(settings, _services, _timings), "gossip");
         _planner = Context.ActorOf(PlannerActor.Props(settings, _timings, _services.Time), "planner");
         _trafficGossip = Context.ActorOf(TrafficGossipActor.Props(settings, _services, _timings), "traffic-gossip");
-        _stickGossip = Context.ActorOf(StickGossipActor.Props(_services, _timings), "stick-gossip");
-        _limits = Context.ActorOf(LimitActor.Props(settings.Node.Name, _services, _timings), "limits");
+        _stickGossip = Context.ActorOf(StickGossipActor.Props(_services, _timings.Sparing(settings)), "stick-gossip");
+        _limits = Context.ActorOf(LimitActor.Props(settings.Node.Name, _services, _timings.Sparing(settings)), "limits");
         _bans = Context.ActorOf(BanActor.Props(settings, _services, _timings), "bans");
         _admin = Context.ActorOf(AdminActor.Props(settings, _services.Time), "admin");
         _counters = Context.ActorOf(CountersActor.Props(_services), "counters");

@@ -1,3 +1,5 @@
+using HaActors.Net.Model;
+
 namespace HaActors.Actors;
 
 /// <summary>Intervals and limits of the actors; all above zero. Tests shorten them.</summary>
@@ -83,4 +85,11 @@ public sealed record NodeTimings
 
     /// <summary>From the release of the addresses until listeners close: handshakes that were under way end in it.</summary>
     public TimeSpan AcceptGrace { get; init; } = TimeSpan.FromMilliseconds(300);
+
+    /// <summary>These, but what the settings have no use for comes only with the reports: an idle node pays for each wake-up.</summary>
+    public NodeTimings Sparing(ServiceSettings settings) => this with
+    {
+        StickInterval = settings.Backends.Any(backend => backend.Balancing.Stick is not null) ? StickInterval : ReportInterval,
+        LimitInterval = settings.Frontends.Any(frontend => !frontend.Limits.IsEmpty) ? LimitInterval : ReportInterval,
+    };
 }

@@ -5,6 +5,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Health;
+using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Tests.Fakes;
 
@@ -28,6 +29,37 @@ public sealed class LargeSiteTests : ActorTest
             new GuardianMessages.Reconfigure(settings with { Revision = settings.Revision + 1, ChangedBackends = isOfBackends ? ["other"] : null }), Patience);
 
         Assert.Equal(isOfBackends, before.Equals(await ChecksAsync()));
+    }
+
+    [Fact]
+    public async Task First_good_verdicts_on_a_large_backend_make_few_pools()
+    {
+        var backend = Samples.Backend with { Servers = [.. Enumerable.Range(0, 50).Select(i => new ServerSettings($"s{i}", "10.0.0.5", 80 + i, 100, false))] };
+        var actor = Start(BackendActor.Props(backend, Samples.Settings("h1", []).Node, Services));
+        Expect<HealthMessages.BackendChanged>();
+        var (start, updates) = (TimeProvider.System.GetTimestamp(), 1);
+
+        foreach (var server in backend.Servers)
+        {
+            actor.Tell(new HealthMessages.ServerChecked(backend.Name, server.Name, HealthState.Up, new ProbeResult(ProbeCode.L4OK, "", TimeSpan.Zero), default));
+            await Task.Delay(2);
+        }
+
+        while (Expect<HealthMessages.BackendChanged>().Servers.Any(server => server.State != HealthState.Up))
+            updates++;
+        // One for each wait, however slow the machine is, and the last.
+        Assert.InRange(updates, 1, 2 + (int)(TimeProvider.System.GetElapsedTime(start).TotalMilliseconds / 250));
+    }
+
+    [Fact]
+    public void Only_what_the_settings_use_wakes_a_node_between_its_reports()
+    {
+        var (timings, plain) = (new NodeTimings(), Samples.Settings("h1", []));
+        var limit = new LimitSettings("crowd", new LimitKey(StickKey.Source), LimitCount.Connections, 1, TimeSpan.FromSeconds(10), new LimitAction.Ban(TimeSpan.FromHours(1)));
+        var stick = new BalanceSettings { Stick = new StickSettings(StickKey.Source, "", 10, TimeSpan.FromHours(1)) };
+
+        Assert.Equal(timings with { StickInterval = timings.ReportInterval, LimitInterval = timings.ReportInterval }, timings.Sparing(plain));
+        Assert.Equal(timings, timings.Sparing(plain with { Frontends = [Samples.Frontend with { Limits = [limit] }], Backends = [Samples.Backend with { Balancing = stick }] }));
     }
 
     [Fact]

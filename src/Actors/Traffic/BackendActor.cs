@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using HaActors.Actors.Health;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -17,6 +18,9 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     // For checks that only took another time than before: an update looks at all servers, so that large backends wait longer for it.
     private static readonly TimeSpan ShortestDurations = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DurationsPerServer = TimeSpan.FromSeconds(0.1);
+
+    // The first good verdicts on a large backend come one by one. Each update would make a pool of the few that are known, and a report to every peer.
+    private static readonly TimeSpan FirstVerdictsWait = TimeSpan.FromMilliseconds(300);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly BackendSettings _backend;
@@ -101,6 +105,13 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
             return;
         }
 
+        if (before is null && !FirstVerdicts.IsNamed(result.State, _backend.Servers.Length) && _checks.Count < _backend.Servers.Length)
+        {
+            if (!Timers.IsTimerActive(nameof(FirstVerdictsWait)))
+                Timers.StartSingleTimer(nameof(FirstVerdictsWait), UpdateNow.Instance, FirstVerdictsWait);
+            return;
+        }
+
         // What else waits in the mailbox is taken along: many servers change together, and each update looks at all of them.
         if (!_updateWaits)
         {
@@ -112,6 +123,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     private void Update()
     {
         _updateWaits = _durationsWait = false;
+        Timers.Cancel(nameof(FirstVerdictsWait));
         var changes = _changes.After(StateOf, _admin.StateOf);
         var candidates = _backend.Servers.Select(Candidate).ToList();
         var pool = PoolRules.PoolOf(_backend, candidates, _node.Address);

@@ -76,7 +76,6 @@ public sealed class BanActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.LimitInterval);
         Timers.StartPeriodicTimer(nameof(Forget), Forget.Instance, ForgetInterval);
         Timers.StartPeriodicTimer(nameof(Save), Save.Instance, SaveInterval);
     }
@@ -94,6 +93,8 @@ public sealed class BanActor : ReceiveActor, IWithTimers
             if (known.GetValueOrDefault(address) != incarnation)
                 _mail[address] = new BanMail(Batches(Book.All));
         }
+
+        TellSoon();
     }
 
     private void Learn(ClusterMessages.Bans said)
@@ -111,6 +112,7 @@ public sealed class BanActor : ReceiveActor, IWithTimers
 
         _news.Add(Book.Of(ban.Parsed!.Value)!);
         _isUnsaved = true;
+        TellSoon();
     }
 
     // A client may go on with connections that it had before an operator banned it for longer.
@@ -133,6 +135,14 @@ public sealed class BanActor : ReceiveActor, IWithTimers
             foreach (var message in mail.Next(ref _number))
                 Context.OnNode(address).Tell(message);
         }
+
+        TellSoon();
+    }
+
+    private void TellSoon()
+    {
+        if ((_news.Count > 0 || _mail.Values.Any(mail => !mail.IsEmpty)) && !Timers.IsTimerActive(nameof(Tick)))
+            Timers.StartSingleTimer(nameof(Tick), Tick.Instance, _timings.LimitInterval);
     }
 
     private void Add(ClientMessages.AddBan order)

@@ -15,6 +15,9 @@ public sealed class BanMail(IEnumerable<ClusterMessages.Bans> first)
     private readonly SortedDictionary<long, ClusterMessages.Bans> _sent = [];
     private int _looks;
 
+    /// <summary>Whether the peer has taken everything.</summary>
+    public bool IsEmpty => _waiting.Count == 0 && _sent.Count == 0;
+
     public void Add(ClusterMessages.Bans message) => _waiting.Enqueue(message);
 
     /// <summary>What to send now.</summary>

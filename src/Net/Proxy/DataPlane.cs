@@ -54,7 +54,7 @@ public sealed class DataPlane : IDataPlane
             _loops[i] = new EventLoop(i, log, _shares, bufferSize) { Rates = rates };
         foreach (var loop in _loops)
             loop.Start();
-        _rates = new Timer(_ => SampleRates(), null, RateInterval, RateInterval);
+        _rates = new Timer(_ => SampleRates());
         _kernelLooks = new Timer(_ => _kernel = KernelCounts.Read().Since(_kernelBefore), null, KernelInterval, KernelInterval);
     }
 
@@ -75,6 +75,9 @@ public sealed class DataPlane : IDataPlane
             var added = OpenMissing(frontend, book);
             var tables = Guard.Renew(frontend.Name, frontend.Limits);
             ClientLimits[] limits = [.. _loops.Select(loop => new ClientLimits(Guard, tables, frontend.Http is not null, loop))];
+            // Nothing has a rate before.
+            if (_frontends.Count == 0)
+                _rates.Change(RateInterval, RateInterval);
             _frontends[frontend.Name] = book;
             book.Settings = frontend;
 

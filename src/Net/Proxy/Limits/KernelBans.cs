@@ -27,7 +27,8 @@ public sealed class KernelBans : IDisposable
     private readonly KernelStates _states;
     private readonly Action<string> _notice;
     private readonly ConcurrentQueue<(IPNetwork Network, long EndUnixMs)> _changes = new();
-    private readonly ManualResetEventSlim _stop = new();
+    private readonly ManualResetEventSlim _stop = new(false, spinCount: 0);
+    private readonly ManualResetEventSlim _isNeeded = new(false, spinCount: 0);     // from the first ban on, and for the end
     private readonly Thread _thread;
     private string _ports = "";
     private bool _hasTable;
@@ -49,25 +50,28 @@ public sealed class KernelBans : IDisposable
     {
         _guard.Bans.Changed -= Note;
         _stop.Set();
+        _isNeeded.Set();
         _thread.Join();
         if (_hasTable)
             _ = _nft.TryRun($"delete table inet {Table}", out _);
         _nft.Dispose();
         _stop.Dispose();
+        _isNeeded.Dispose();
     }
 
     private void Note(IPNetwork network, long endUnixMs)
     {
-        if (!_isRefused && network.PrefixLength == (network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? Length4 : Length6))
-            _changes.Enqueue((network, endUnixMs));
+        if (_isRefused || network.PrefixLength != (network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? Length4 : Length6))
+            return;
+        _changes.Enqueue((network, endUnixMs));
+        _isNeeded.Set();
     }
 
     private void Run()
     {
+        _isNeeded.Wait();
         while (!_stop.Wait(KernelStates.Interval) && !_isRefused)
         {
-            if (!_hasTable && _changes.IsEmpty)
-                continue;
             if (Begin() && SetPorts() && TakeChanges())
                 _states.Check();
         }
