@@ -67,6 +67,9 @@ internal sealed class BigSite : IDisposable
     /// <summary>How many of the addresses each node holds.</summary>
     public int[] Spread() => [.. Nodes.Select(node => LabSite.Present(node).Count(address => address.StartsWith("10.77.1.", StringComparison.Ordinal)))];
 
+    /// <summary>Whether a node holds one of them. It costs far less than <see cref="Spread"/>, which would take a twentieth of the processors from a start.</summary>
+    public bool HasOwners() => Nodes.Any(node => File.ReadAllText($"/proc/{node.ProcessId}/net/fib_trie").Contains("10.77.1.", StringComparison.Ordinal));
+
     /// <summary>Why nodes became the owners of addresses, from what they logged.</summary>
     public string[] Takeovers() => [.. Nodes.SelectMany(node => File.ReadLines(node.Log)
         .Where(line => line.Contains(" to master: ", StringComparison.Ordinal)).Select(line => $"{node.Name}: {line}"))];

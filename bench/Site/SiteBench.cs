@@ -53,7 +53,8 @@ internal sealed class SiteBench(string programs)
         Machine.AwaitCalm();
         foreach (var node in site.Nodes)
             node.Start();
-        var took = _story.Require(Patience, $"every one of {BigSite.Vips} addresses has an owner", () => site.Spread().Sum() == BigSite.Vips || !site.Nodes.All(node => node.IsRunning));
+        var took = _story.Require(Patience, $"every one of {BigSite.Vips} addresses has an owner", () =>
+            !site.Nodes.All(node => node.IsRunning) || (site.HasOwners() && site.Spread().Sum() == BigSite.Vips));
         Judge("the nodes", took, site.Nodes.Sum(Cpu) / Environment.ProcessorCount, LongestStart);
         _story.Await(Patience, "the nodes share them evenly", () => site.Spread() is var spread && spread.Sum() == BigSite.Vips && spread.Max() - spread.Min() <= 1);
         Report(site, "start");
