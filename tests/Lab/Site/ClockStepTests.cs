@@ -13,6 +13,8 @@ namespace HaActors.Lab.Tests.Site;
 [Collection(LabCollection.Name)]
 public sealed class ClockStepTests(ITestOutputHelper output)
 {
+    private const int MostRounds = 5;
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     [SkippableFact]
@@ -24,28 +26,10 @@ public sealed class ClockStepTests(ITestOutputHelper output)
         foreach (var node in site.Lab.Nodes)
             node.Start();
         site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsEven([.. site.Lab.Nodes]));
-        // The last address has moved just now, and whoever had it may have answered until then.
-        site.Await("one owner each", () => site.Lab.Nodes.Sum(node => site.Lab.Held(node).Count) == 2);
-        var owners = site.Lab.Holders();
         var heldUp = new HeldUp(site.Lab.Nodes);
-        _ = heldUp.SinceLastAsked();
-
-        var takeovers = Takeovers();
-        var pings = PingProbe.Start("client", site.Lab.Addresses);
-        Step(clocks[0], TimeSpan.FromDays(1));
-        Step(clocks[1], TimeSpan.FromHours(-1));
-        Step(clocks[0], TimeSpan.FromDays(-2));
-        var gaps = pings.Stop();
-        var late = heldUp.SinceLastAsked();
-        output.WriteLine($"{string.Join(", ", gaps)}; held up for {late.TotalMilliseconds} ms");
-        // A node that the machine holds up is silent meanwhile, whatever its clock says: the other one stands in, and its kernel goes on answering.
-        if (late < 2 * Interval)
-        {
-            Assert.Equal(takeovers, Takeovers());
-            Assert.All(gaps, gap => Assert.Equal(0, gap.Lost));
-        }
-
-        site.Await("the owners are as before", () => site.Lab.Holders().ToHashSet().SetEquals(owners));
+        for (var round = 1; !StepsMoveNothing(round); round++)
+            Assert.True(round < MostRounds, "a node was held up in every round: the steps do that");
+        var owners = site.Lab.Holders();
 
         // The nodes did see it: what they log now has another date.
         Assert.Equal(0, site.Lab.Nodes[0].Pbm("vip", "move", "-vip", "v1", "-node", owners["10.77.0.101"] == "h1" ? "h2" : "h1").Status);
@@ -53,6 +37,24 @@ public sealed class ClockStepTests(ITestOutputHelper output)
         site.Await("a line of h1 from another day", () => File.ReadLines(site.Lab.Nodes[0].Log).Last().StartsWith("20", StringComparison.Ordinal)
             && !File.ReadLines(site.Lab.Nodes[0].Log).Last().StartsWith(today, StringComparison.Ordinal));
         site.Await("the address moved", () => site.Lab.Holders().GetValueOrDefault("10.77.0.101") is { } now && now != owners["10.77.0.101"]);
+
+        // False: a node was held up, and the other one has rightly stood in. That proves nothing.
+        bool StepsMoveNothing(int round)
+        {
+            site.Await("one owner each", () => site.Lab.Nodes.All(node => site.Lab.Held(node).Count == 1));
+            _ = heldUp.SinceLastAsked();
+            var takeovers = Takeovers();
+            var pings = PingProbe.Start("client", site.Lab.Addresses);
+            Step(clocks[0], TimeSpan.FromDays(1));
+            Step(clocks[1], TimeSpan.FromHours(-round));
+            Step(clocks[0], TimeSpan.FromDays(-2));
+            var gaps = pings.Stop();
+            var late = heldUp.SinceLastAsked();
+            output.WriteLine($"{string.Join(", ", gaps)}; held up for {late.TotalMilliseconds} ms");
+            var isClean = takeovers.SequenceEqual(Takeovers()) && gaps.All(gap => gap.Lost == 0);
+            Assert.True(isClean || late >= 2 * Interval, "an address moved or a ping was lost, and no node was held up");
+            return isClean;
+        }
 
         List<string> Takeovers() => [.. site.Lab.Nodes.SelectMany(node => File.ReadLines(node.Log)).Where(line => line.Contains(" to master: ", StringComparison.Ordinal))];
     }
