@@ -67,7 +67,7 @@ internal sealed class ForwardBook
 
     /// <summary>Whether a client's next packet finds its server again, whatever Linux knows of the connection: it has it by hash, and the server knows no node.</summary>
     public bool GoesOn(string backend, string server) =>
-        _pools.GetValueOrDefault(backend) is { Balance: BalanceAlgorithm.Source, Balancing.SourceClient: true } pool && pool.Servers.Any(each => each.Name == server);
+        _pools.GetValueOrDefault(backend) is { } pool && ForwardScript.GoesOn(pool) && pool.Servers.Any(each => each.Name == server);
 
     /// <summary>The frontend that a connection came to, if it is one of these, and the name of its server; empty: none that is known.</summary>
     public (FrontendSettings? Frontend, string Server) Find(in TrackedConnection connection)

@@ -163,7 +163,7 @@ internal sealed class ForwardScript
     /// A connection that Linux does not know is nobody's, as its server would not know it either. But where each client has its server and that sees the client
     /// alone, it goes on through whichever node.
     /// </summary>
-    private static bool GoesOn(ServerPool? pool) => pool is { Balance: BalanceAlgorithm.Source, Balancing.SourceClient: true };
+    public static bool GoesOn(ServerPool? pool) => pool is { Balance: BalanceAlgorithm.Source, Balancing.SourceClient: true };
 
     private static bool IsV4(IPEndPoint endpoint) => endpoint.AddressFamily == AddressFamily.InterNetwork;
 }
