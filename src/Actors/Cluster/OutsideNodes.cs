@@ -9,6 +9,7 @@ namespace HaActors.Actors.Cluster;
 public sealed class OutsideNodes
 {
     private volatile bool _areThere;
+    private volatile bool _areComing;
     private volatile ImmutableHashSet<string> _vacant = [];
 
     public bool AreThere
@@ -22,5 +23,12 @@ public sealed class OutsideNodes
     {
         get => _vacant;
         set => _vacant = value;
+    }
+
+    /// <summary>Whether a seed has answered that it has no cluster yet, so that it will join this one in a moment.</summary>
+    public bool AreComing
+    {
+        get => _areComing;
+        set => _areComing = value;
     }
 }

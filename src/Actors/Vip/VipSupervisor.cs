@@ -179,7 +179,9 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         _succession.Update(picture);
         _handover.Tell(picture);
         _spread.Tell(picture);
-        if (_source != Source.Plan && picture.View.SelfIsUp && ((picture.Plan != Plan.None && picture.IsSettled()) || picture.View.IsAlone))
+        // The founder of a cluster that others are about to join would take all addresses, only to hand most of them over.
+        var staysAlone = picture.View.IsAlone && !_services.Outside.AreComing;
+        if (_source != Source.Plan && picture.View.SelfIsUp && ((picture.Plan != Plan.None && picture.IsSettled()) || staysAlone))
             GoBy(Source.Plan);
         else
             ApplyAll();

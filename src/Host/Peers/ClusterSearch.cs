@@ -112,6 +112,7 @@ internal sealed class ClusterSearch(HostSettings settings, Incarnation incarnati
     {
         var looks = await Task.WhenAll(settings.Cluster.Seeds.Where(seed => seed != _own && !members.Contains(seed.ToString())).Select(LookAsync));
         outside.Vacant = [.. looks.Where(look => look.Refuses).Select(look => look.Seed.Host)];
+        outside.AreComing = looks.Any(look => look.Members is { IsEmpty: true });
         NoteOutside(looks.Any(look => look.Listens && look.Members is null));
         return looks;
     }

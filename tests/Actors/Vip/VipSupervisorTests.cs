@@ -168,6 +168,19 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
+    public void Founder_that_others_are_about_to_join_waits_for_their_plan()
+    {
+        Services.Outside.AreComing = true;
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { FallbackAfter = Patience }));
+        Expect<VipMessages.VipsKnown>();
+
+        supervisor.Tell(Picture(1, Plan.None));
+        supervisor.Tell(Picture(2, PlanFor("v1", "h2", "h1")));
+
+        Assert.Equal(RankPriority.Planned(1, 2), Expect<VipMessages.VipStateChanged>().Priority);
+    }
+
+    [Fact]
     public async Task Only_member_takes_a_vip_from_another_router_by_the_plan()
     {
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { FallbackAfter = Patience }));
