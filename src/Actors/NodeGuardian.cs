@@ -102,7 +102,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
             _health = Context.ActorOf(HealthSupervisor.Props(settings, _services), "health");
         _vips = Context.ActorOf(VipSupervisor.Props(settings, _services, _timings), "vips");
         _gossip = Context.ActorOf(GossipActor.Props(settings, _services, _timings), "gossip");
-        _planner = Context.ActorOf(PlannerActor.Props(settings, _timings, _services.Time), "planner");
+        _planner = Context.ActorOf(PlannerActor.Props(settings, _timings, _services.Time, _services.Outside), "planner");
         _trafficGossip = Context.ActorOf(TrafficGossipActor.Props(settings, _services, _timings), "traffic-gossip");
         _stickGossip = Context.ActorOf(StickGossipActor.Props(_services, _timings.Sparing(settings)), "stick-gossip");
         _limits = Context.ActorOf(LimitActor.Props(settings.Node.Name, _services, _timings.Sparing(settings)), "limits");

@@ -24,6 +24,7 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
     private readonly ServiceSettings _settings;
     private readonly NodeTimings _timings;
     private readonly TimeProvider _time;
+    private readonly OutsideNodes _outside;
     private readonly FlapScores _flaps;
     private readonly MoveBudget _budget;
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
@@ -36,15 +37,15 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
     private long _unsettledSince;
     private long _changedAt;
 
-    public PlannerActor(ServiceSettings settings, NodeTimings timings, TimeProvider time)
+    public PlannerActor(ServiceSettings settings, NodeTimings timings, TimeProvider time, OutsideNodes outside)
     {
-        (_settings, _timings, _time) = (settings, timings, time);
+        (_settings, _timings, _time, _outside) = (settings, timings, time, outside);
         (_flaps, _budget) = (new FlapScores(settings.Placement, time), new MoveBudget(settings.Placement, time));
         _unsettledSince = time.GetTimestamp();
 
         Receive<ClusterPicture>(PictureChanged);
         Receive<SpreadMessages.SlotsDealt>(dealt => _slots[dealt.Vip] = dealt.Shares);
-        Receive<PlanNow>(_ => MakePlan());
+        Receive<PlanNow>(_ => Waited());
         Receive<AdminMessages.MoveVip>(MoveVip);
         Receive<AdminMessages.ReleaseVip>(ReleaseVip);
         Receive<AdminMessages.DrainNode>(DrainNode);
@@ -60,10 +61,12 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, NodeTimings timings, TimeProvider time) =>
-        Akka.Actor.Props.Create(() => new PlannerActor(settings, timings, time));
+    public static Props Props(ServiceSettings settings, NodeTimings timings, TimeProvider time, OutsideNodes outside) =>
+        Akka.Actor.Props.Create(() => new PlannerActor(settings, timings, time, outside));
 
     private bool HasWaited => _time.GetElapsedTime(_unsettledSince) > _timings.ReportTimeout;
+
+    private bool MayHoldLonger => _time.GetElapsedTime(_changedAt) < _settings.Placement.HoldDown * LongestHoldDownFactor;
 
     private void PictureChanged(ClusterPicture picture)
     {
@@ -115,9 +118,17 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
             _changedAt = _time.GetTimestamp();
 
         _awaited = trigger;
-        var holdDown = _settings.Placement.HoldDown;
-        if (!Timers.IsTimerActive(nameof(PlanNow)) || _time.GetElapsedTime(_changedAt) < holdDown * LongestHoldDownFactor)
-            Timers.StartSingleTimer(nameof(PlanNow), PlanNow.Instance, holdDown);
+        if (!Timers.IsTimerActive(nameof(PlanNow)) || MayHoldLonger)
+            Timers.StartSingleTimer(nameof(PlanNow), PlanNow.Instance, _settings.Placement.HoldDown);
+    }
+
+    private void Waited()
+    {
+        // A first plan without the seeds that are about to join gives their share to others, who hand it over only in steps of max-moves.
+        if (_awaited is { } trigger && _picture?.Plan == Plan.None && _outside.AreComing && MayHoldLonger)
+            HoldDown(trigger);
+        else
+            MakePlan();
     }
 
     private void MakePlan()
