@@ -25,6 +25,27 @@ public sealed class PlannedMoveTests
         site.AwaitTidy();
     }
 
+    /// <summary>A program for each address, one after the other, would be too late for the connections of a large site.</summary>
+    [SkippableFact]
+    public void Moves_start_no_program()
+    {
+        using var site = new SiteUnderTest(nodes: 2, addresses: 10, isPatient: true);
+        var (from, to) = site.StartPair();
+        var crowd = LabSite.Crowd(site.Lab.Addresses, 10, life: null);
+        site.Await("connections are open", () => crowd.Opened == 10);
+        var before = site.Lab.Nodes.Select(FaultsOfEndedChildren).ToList();
+
+        Assert.Equal(0, from.Pbm("node", "drain", "-node", from.Name).Status);
+        site.Await($"{to.Name} has all", () => site.Lab.IsEvenAmong([to]));
+        site.Await("both serve", () => Line(from, "connections stay here"));
+
+        Assert.Empty(crowd.Stop().Errors);
+        Assert.Equal(before, site.Lab.Nodes.Select(FaultsOfEndedChildren));
+
+        // cminflt of proc_pid_stat(5): no program runs without page faults, however little time it takes.
+        static string FaultsOfEndedChildren(LabNode node) => File.ReadAllText($"/proc/{node.ProcessId}/stat").Split(") ")[1].Split(' ')[8];
+    }
+
     [SkippableFact]
     public void Moved_address_keeps_connections_that_linux_passes_on()
     {
