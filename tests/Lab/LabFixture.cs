@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 // So many classes at once, on two processors as well: they wait for the timers of real services, routers and clusters more than they work.
 [assembly: CollectionBehavior(MaxParallelThreads = 4)]
+[assembly: TestCollectionOrderer(LongestFirst.Type, "HaActors.Lab.Tests")]
 
 namespace HaActors.Lab.Tests;
 

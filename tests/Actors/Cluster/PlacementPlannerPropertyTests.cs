@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
+using HaActors.Tests.Shared;
 using Xunit.Abstractions;
 
 namespace HaActors.Actors.Tests.Cluster;
 
+[Collection(LongestFirst.Name)]
 public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
 {
     private const int SmallWorlds = 10_000;

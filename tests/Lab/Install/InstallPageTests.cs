@@ -1,9 +1,11 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Install;
 
 /// <summary>docs/install.md as somebody follows it who has two bare Debian machines: each of its commands runs, in the page's order.</summary>
+[Collection(LongestFirst.Name)]
 public sealed class InstallPageTests
 {
     private const string Vip = "10.0.0.100";

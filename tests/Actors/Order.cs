@@ -1,0 +1,3 @@
+using HaActors.Tests.Shared;
+
+[assembly: TestCollectionOrderer(LongestFirst.Type, "HaActors.Actors.Tests")]
