@@ -21,7 +21,7 @@ public sealed class PcapLinkPort : ILinkPort
     private const int LengthInHeader = 16;      // struct pcap_pkthdr, pcap/pcap.h: behind the time, which has 16 bytes on 64-bit systems
 
     private readonly LibPcapLiveDevice _device;
-    private readonly int _copy = -1;
+    private readonly LateClose _late;
     private readonly PacketSocket _frames;
     private readonly Socket _membership;
     private readonly Socket? _membershipV6;
@@ -48,7 +48,7 @@ public sealed class PcapLinkPort : ILinkPort
             });
             _device.NonBlockingMode = true;
             PacketSocket.IgnoreWhatLeaves(PcapCalls.Descriptor(_device.Handle));
-            _copy = FileDescriptor.CopyBehind(PcapCalls.Descriptor(_device.Handle));
+            _late = new LateClose(PcapCalls.Descriptor(_device.Handle));
             _device.Filter = Filter + link.Mac;
             _stop = new EventFd();
             _frames = new PacketSocket(link.Index);
@@ -60,8 +60,8 @@ public sealed class PcapLinkPort : ILinkPort
         }
         catch (Exception e) when (e is PcapException or SocketException or LinuxException or DllNotFoundException)
         {
+            _late?.Dispose();
             _device?.Dispose();
-            _ = FileDescriptor.Close(_copy);
             _frames?.Dispose();
             _stop?.Dispose();
             _membership?.Dispose();
@@ -107,8 +107,8 @@ public sealed class PcapLinkPort : ILinkPort
         _stop.Signal();
         if (_capture != Thread.CurrentThread)
             _capture?.Join();
+        _late.Dispose();
         _device.Dispose();
-        _ = FileDescriptor.Close(_copy);
         _frames.Dispose();
         _membership.Dispose();
         _membershipV6?.Dispose();

@@ -18,9 +18,6 @@ internal static unsafe partial class FileDescriptor
     private const int CloseOnExec = 0x80000;        // O_CLOEXEC
     private const int OfOwnerAndGroup = 0x1A0;      // rw-r-----, less the umask
 
-    // Above what a node has open before its first client, and within the usual limit of 1024.
-    private const int Behind = 900;
-
     /// <summary>
     /// A file of which every write goes to its end at that moment, also after somebody else truncated it; made if it is missing, for the owner and
     /// readers of the group only: a log has the addresses of clients.
@@ -44,26 +41,11 @@ internal static unsafe partial class FileDescriptor
         _ = fcntl(fd, setFlags, closeOnExec);
     }
 
-    /// <summary>
-    /// Moves a descriptor behind those of listeners and of peers: when a process dies, the kernel closes one after the other, and takes some 20 ms for
-    /// a packet socket. Clients and peers do not wait for that.
-    /// </summary>
-    /// <returns>Its new number; the old one if there is none so high.</returns>
-    public static int MoveBehind(int fd)
-    {
-        var moved = CopyBehind(fd);
-        if (moved < 0)
-            return fd;
-        _ = Close(fd);
-        return moved;
-    }
-
-    /// <summary>As <see cref="MoveBehind"/>, of what a library has opened and closes: the kernel does its work with the last of both.</summary>
-    /// <returns>Another descriptor of the same, to be closed as well; negative: there is none so high.</returns>
-    public static int CopyBehind(int fd)
+    /// <returns>Another descriptor of the same, with this number or a higher one; negative: there is none so high.</returns>
+    public static int CopyFrom(int fd, int lowest)
     {
         const int copy = 1030;                      // F_DUPFD_CLOEXEC, linux/fcntl.h
-        return fcntl(fd, copy, Behind);
+        return fcntl(fd, copy, lowest);
     }
 
     /// <summary>close(2). Never retried: Linux frees the descriptor even when it reports an error.</summary>

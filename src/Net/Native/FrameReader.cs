@@ -29,6 +29,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
 
     private readonly int _interface;
     private readonly int _slotSize;
+    private readonly LateClose _late;
     private int _fd;
     private byte* _ring;
     private int _next;
@@ -40,6 +41,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
         _interface = interfaceIndex;
         _slotSize = (int)BitOperations.RoundUpToPowerOf2((uint)(MostBefore + size));
         _fd = RawSocket.Open(Family, 0);
+        _late = new LateClose(_fd);
         try
         {
             MakeRing();
@@ -98,6 +100,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
         if (_ring != null)
             _ = munmap(_ring, (nuint)RingSize);
         _ring = null;
+        _late.Dispose();
         _ = FileDescriptor.Close(_fd);
         _fd = -1;
     }

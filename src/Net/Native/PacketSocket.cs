@@ -12,6 +12,7 @@ internal sealed unsafe partial class PacketSocket : IDisposable
     private const int LevelPacket = 263;        // SOL_PACKET
     private const int IgnoreOutgoing = 23;      // PACKET_IGNORE_OUTGOING, include/uapi/linux/if_packet.h
 
+    private readonly LateClose _late;
     private int _fd;
 
     /// <exception cref="LinuxException">CAP_NET_RAW is missing, or the interface has gone.</exception>
@@ -19,6 +20,7 @@ internal sealed unsafe partial class PacketSocket : IDisposable
     {
         // Protocol 0: no frame is ever queued for reading.
         _fd = RawSocket.Open(Family, 0);
+        _late = new LateClose(_fd);
         var name = new LinkName { Family = Family, Interface = interfaceIndex };
         if (bind(_fd, &name, (uint)sizeof(LinkName)) >= 0)
             return;
@@ -49,6 +51,7 @@ internal sealed unsafe partial class PacketSocket : IDisposable
     {
         if (_fd < 0)
             return;
+        _late.Dispose();
         _ = FileDescriptor.Close(_fd);
         _fd = -1;
     }

@@ -59,7 +59,7 @@ internal sealed unsafe partial class RawSocket : IDisposable
         {
             var control = Control;
             Set(fd, LevelSocket, QueuePriority, &control, sizeof(int));
-            return FileDescriptor.MoveBehind(fd);
+            return fd;
         }
         catch (LinuxException)
         {

@@ -44,6 +44,40 @@ public sealed class CrashTests(ITestOutputHelper output)
         Assert.Equal("b", Holders("a", "b"));
     }
 
+    /// <summary>Each packet socket takes the kernel some 20 ms. A look at them may come too late on a busy machine, so one death of several has to show it.</summary>
+    [SkippableFact]
+    public void Others_hear_of_a_killed_process_before_its_packet_sockets_are_closed()
+    {
+        using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
+        Assert.Contains(Enumerable.Range(0, 10), _ => PacketSocketsAfterDeath() > 1);
+        Await(() => PacketSockets() == 0, () => "all are closed in the end");
+
+        static int PacketSocketsAfterDeath()
+        {
+            using var a = EngineProgram.Start("a", 200, guard: true);
+            Await(() => Holders("a") == "a", () => "address of the process");
+            var left = 0;
+            NamespaceThread.Start("a", () =>
+            {
+                LabNative.Signal(a.Id, LabNative.SigKill);
+                a.StandardOutput.ReadToEnd();
+                left = PacketSocketsHere();
+            }).Join();
+            a.WaitForExit();
+            Await(() => Holders("a") == "", () => "address gone");
+            return left;
+        }
+
+        static int PacketSockets()
+        {
+            var count = 0;
+            NamespaceThread.Start("a", () => count = PacketSocketsHere()).Join();
+            return count;
+        }
+
+        static int PacketSocketsHere() => File.ReadAllLines("/proc/thread-self/net/packet").Length - 1;
+    }
+
     [SkippableFact]
     public void Stopped_process_loses_its_address_and_yields_or_wins_when_it_goes_on()
     {

@@ -12,7 +12,7 @@ internal static class EngineProgram
     public static Process Start(string host, byte priority, bool guard, bool accept = true, bool virtualMac = false)
     {
         string[] arguments = ["netns", "exec", LabNetwork.Namespace(host), .. Command(priority, guard, accept, virtualMac)];
-        return Process.Start(new ProcessStartInfo("ip", arguments) { RedirectStandardInput = true })!;
+        return Process.Start(new ProcessStartInfo("ip", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
     }
 
     /// <summary>Runs it from start to end without the capabilities that it can do without.</summary>
