@@ -41,6 +41,13 @@ internal static class FailoverReport
         File.WriteAllText(file, Csv(trials));
         Console.WriteLine($"{each} trials of each loss, each followed by a return; an outage that had not ended with its trial counts as the whole trial; every trial is in {file}");
 
+        // The machine of a killed process answers pings until its crash guard has acted, and serves nobody meanwhile.
+        foreach (var deaths in trials.Where(trial => trial.Loss == "SIGKILL").GroupBy(trial => trial.Contender))
+        {
+            double[] taken = [.. deaths.Select(trial => (trial.Taken ?? trial.Length).TotalMilliseconds).Order()];
+            Console.WriteLine($"SIGKILL, {deaths.Key}: another machine had the address after {Text(taken[^1])} at worst, median {Text(taken[taken.Length / 2])}");
+        }
+
         Console.WriteLine();
         List<(string Claim, bool? Held)> targets = [.. Targets(trials)];
         foreach ((var claim, _) in targets.Where(target => target.Held is true))

@@ -18,6 +18,9 @@ internal sealed record Trial(string Loss, string Contender, int Number, TimeSpan
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(2);      // of the looks
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>After which time another host got the address; null: none had it alone at the end.</summary>
+    public TimeSpan? Taken { get; private init; }
+
     /// <summary>How long a client was without service, in ms; one that still is so at the end was for the whole trial.</summary>
     public double Outage(Gap gap) => (gap.IsOpen ? Length : gap.Longest).TotalMilliseconds;
 
@@ -39,10 +42,11 @@ internal sealed record Trial(string Loss, string Contender, int Number, TimeSpan
 
         Thread.Sleep(After);
         TimeSpan? gone = watch.Has(owner) ? null : Stopwatch.GetElapsedTime(start, watch.ChangedAt(owner));
+        TimeSpan? taken = watch.Owner() is { } next && next != owner ? Stopwatch.GetElapsedTime(start, watch.ChangedAt(next)) : null;
         connect.RequestStop();
         stream.RequestStop();
         var length = Stopwatch.GetElapsedTime(start);
         (var accepts, var requests) = connect.Stop();
-        return new Trial(loss, router.Name, number, length, ping.Stop().Single(), requests, accepts, stream.Stop(), gone);
+        return new Trial(loss, router.Name, number, length, ping.Stop().Single(), requests, accepts, stream.Stop(), gone) { Taken = taken };
     }
 }
