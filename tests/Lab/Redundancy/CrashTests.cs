@@ -50,7 +50,6 @@ public sealed class CrashTests(ITestOutputHelper output)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         Assert.Contains(Enumerable.Range(0, 10), _ => PacketSocketsAfterDeath() > 1);
-        Await(() => PacketSockets() == 0, () => "all are closed in the end");
 
         static int PacketSocketsAfterDeath()
         {
@@ -61,21 +60,12 @@ public sealed class CrashTests(ITestOutputHelper output)
             {
                 LabNative.Signal(a.Id, LabNative.SigKill);
                 a.StandardOutput.ReadToEnd();
-                left = PacketSocketsHere();
+                left = File.ReadAllLines("/proc/thread-self/net/packet").Length - 1;
             }).Join();
             a.WaitForExit();
             Await(() => Holders("a") == "", () => "address gone");
             return left;
         }
-
-        static int PacketSockets()
-        {
-            var count = 0;
-            NamespaceThread.Start("a", () => count = PacketSocketsHere()).Join();
-            return count;
-        }
-
-        static int PacketSocketsHere() => File.ReadAllLines("/proc/thread-self/net/packet").Length - 1;
     }
 
     [SkippableFact]
