@@ -66,6 +66,9 @@ internal sealed class Explanation
         if (_input.Pins.TryGetValue(_vip.Name, out var pin) && pin == _owner?.Name)
             return $"pinned to {pin} by an operator (vip release ends it)";
 
+        if (pin == node.Name)
+            return "pinned to it by an operator; a move is due";
+
         if (_owner is null)
             return "could have it";
 

@@ -31,6 +31,7 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
     private ClusterPicture? _picture;
     private Plan _result = Plan.None;
     private ImmutableHashSet<string> _present = [];     // when this node planned last
+    private ImmutableHashSet<string> _missed = [];      // out of reach then
     private string? _planned;
     private string? _awaited;
     private long _planSince;
@@ -94,7 +95,7 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
             return;
         }
 
-        var trigger = PlanningRules.Trigger(InputFrom(picture, PlanOrders.Of(picture.Plan)), _settings.Revision);
+        var trigger = TriggerOf(picture);
         // A plan that lost to one of another leader's at the same time has to be made again, upon the winner.
         if (trigger == _planned && _result.Stamp == picture.Plan.Stamp)
         {
@@ -159,8 +160,11 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
         }
 
         _present = [.. UpIn(picture)];
-        (_planned, _awaited) = (PlanningRules.Trigger(InputFrom(_picture!, PlanOrders.Of(_picture!.Plan)), _settings.Revision), null);
+        _missed = [.. input.Nodes.Where(node => !node.Reachable).Select(node => node.Name)];
+        (_planned, _awaited) = (TriggerOf(_picture!), null);
     }
+
+    private string TriggerOf(ClusterPicture picture) => PlanningRules.Trigger(InputFrom(picture, PlanOrders.Of(picture.Plan)), _settings.Revision, _missed);
 
     private void Publish(ClusterPicture picture, Plan last, Plan plan)
     {

@@ -96,9 +96,11 @@ internal static class PlanningRules
     /// What makes a new plan worth making, as a comparable value. Owners and reachability are left out on purpose: a takeover on
     /// the wire is the plan at work, and a node out of reach may be back in a moment.
     /// </summary>
-    public static string Trigger(PlannerInput input, int revision) =>
+    /// <param name="missed">Out of reach when the last plan was made, which gave them nothing and took nothing from them: their return counts.</param>
+    public static string Trigger(PlannerInput input, int revision, ImmutableHashSet<string> missed) =>
         $"{revision}|{string.Join(';', input.Nodes.Select(node =>
-            $"{node.Name},{node.Weight},{node.Drained},{node.Restless},{string.Join('+', node.FailedBackends.Order(StringComparer.Ordinal))},"
+            $"{node.Name},{node.Weight},{node.Drained},{node.Restless},{node.Reachable && missed.Contains(node.Name)},"
+            + $"{string.Join('+', node.FailedBackends.Order(StringComparer.Ordinal))},"
             + $"{string.Join('+', node.FailedTracks.Order(StringComparer.Ordinal))},{string.Join('+', node.IdleVips.Order(StringComparer.Ordinal))}"))}"
         + $"|{string.Join(',', input.Restless.Order(StringComparer.Ordinal))}"
         // Who is alone plans for what it has.

@@ -27,7 +27,7 @@ public sealed class AloneTests
     {
         var beside = Alone(Plan.None, []).Hearing("h1", "v1", "10.77.0.9");
         Assert.Equal(["v1"], PlanOf(beside).Rankings.Keys);
-        Assert.NotEqual(PlanningRules.Trigger(Input(Alone(Plan.None, [])), 1), PlanningRules.Trigger(Input(beside), 1));
+        Assert.NotEqual(PlanningRules.Trigger(Input(Alone(Plan.None, [])), 1, []), PlanningRules.Trigger(Input(beside), 1, []));
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class AloneTests
 
     [Fact]
     public void Taking_an_address_is_a_reason_to_plan() =>
-        Assert.NotEqual(PlanningRules.Trigger(Input(Alone(Plan, First)), 1), PlanningRules.Trigger(Input(Alone(Plan, All)), 1));
+        Assert.NotEqual(PlanningRules.Trigger(Input(Alone(Plan, First)), 1, []), PlanningRules.Trigger(Input(Alone(Plan, All)), 1, []));
 
     [Fact]
     public void Return_of_the_lost_node_can_be_imagined_and_its_loss_cannot()

@@ -69,6 +69,40 @@ public sealed class PlannerActorTests : ActorTest
         Assert.Equal(["h1", "h2"], Expect<GossipMessages.PlanMade>().Plan.Rankings["v1"].Nodes.Order());
     }
 
+    [Fact]
+    public void Move_that_waited_for_an_owner_out_of_reach_happens_when_it_is_back()
+    {
+        var planner = Start(PlannerActor.Props(Hasty, Timings, new HandClock(), Services.Outside));
+        var before = PlacementPlanner.Make(Worlds.Of(3, 2));
+        var vip = before.Rankings.Single(pair => pair.Value.Nodes[0] == "h2").Key;
+        var whole = LedHere(Picture(3, before));
+        planner.Tell(whole.With("h2", node => node with { Reachable = false }));
+        planner.Tell(new ClusterMessages.PinVip(vip, "h3"));
+        var frozen = PlanWith(plan => plan.Pins.ContainsKey(vip));
+        Assert.Equal("h2", frozen.Rankings[vip].Nodes[0]);
+
+        planner.Tell(whole);
+
+        Assert.Equal("h3", PlanWith(plan => plan.Epoch > frozen.Epoch).Rankings[vip].Nodes[0]);
+    }
+
+    [Fact]
+    public void Node_that_was_out_of_reach_when_a_plan_was_made_gets_its_share_when_it_is_back()
+    {
+        var planner = Start(PlannerActor.Props(Hasty with { Vips = Samples.Settings("h1", Samples.Vips(3)).Vips }, Timings, new HandClock(), Services.Outside));
+        var whole = LedHere(Picture(3, Plan.None));
+        planner.Tell(whole.With("h3", node => node with { Reachable = false }));
+        Assert.DoesNotContain("h3", Firsts(Expect<GossipMessages.PlanMade>().Plan));
+
+        planner.Tell(whole);
+
+        Assert.Equal(["h1", "h2", "h3"], Firsts(Expect<GossipMessages.PlanMade>().Plan));
+
+        static IEnumerable<string> Firsts(Plan plan) => plan.Rankings.Values.Select(ranking => ranking.Nodes[0]).Order();
+    }
+
+    private Plan PlanWith(Func<Plan, bool> condition) => Expect<GossipMessages.PlanMade>(made => condition(made.Plan)).Plan;
+
     private ClusterPicture LedHere(ClusterPicture picture)
     {
         var self = Akka.Cluster.Cluster.Get(System).SelfAddress;

@@ -41,6 +41,7 @@ public sealed class PlannerQuestionsTests
         AssertReason(_world.With(others[0], node => node with { Weight = 0 }), others[0], "has weight 0");
         AssertReason(_world.With(others[0], node => node with { Restless = true }), others[0], "has come and gone too often");
         AssertReason(_world with { Pins = Plan.None.Pins.Add("v1", Owner) }, others[0], $"pinned to {Owner}");
+        AssertReason(_world with { Pins = Plan.None.Pins.Add("v1", others[0]) }, others[0], "pinned to it by an operator; a move is due");
         AssertReason(_world with { Restless = ["v1"] }, others[0], "v1 has changed hands too often");
         AssertReason(
             _world with { Vips = [.. _world.Vips.Select(vip => vip with { Eligible = [Owner] })] }, others[0], "not eligible");

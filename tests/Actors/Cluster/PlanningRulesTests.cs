@@ -77,7 +77,7 @@ public sealed class PlanningRulesTests
     public void Link_of_an_address_that_goes_is_worth_a_new_plan()
     {
         var picture = Pictures.Of(3, Plan);
-        Assert.NotEqual(PlanningRules.Trigger(InputFrom(picture), 1), PlanningRules.Trigger(InputFrom(picture.Idle("h2", "v2")), 1));
+        Assert.NotEqual(PlanningRules.Trigger(InputFrom(picture), 1, []), PlanningRules.Trigger(InputFrom(picture.Idle("h2", "v2")), 1, []));
     }
 
     private static ServiceSettings Settings => Samples.Settings("h1", Samples.Vips(3));
