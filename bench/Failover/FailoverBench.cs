@@ -72,6 +72,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
                 {
                     Console.Error.WriteLine($"bench: {error.Message}");
                     unfinished.Add(error.Message);
+                    NodeLogs.Keep($"failover-{unfinished.Count}");
                 }
             }
         }
@@ -171,6 +172,6 @@ internal sealed class FailoverBench(string programs, int trials, string only)
             Thread.Sleep(Pace);
         }
 
-        throw new BenchException($"{router.Name} did not come to rest within {SettleLimit.TotalSeconds} s: {string.Join(' ', Segment.Hosts.Where(watch.Has))} had the address at the end");
+        throw new BenchException($"{router.Name} did not come to rest within {SettleLimit.TotalSeconds} s: {string.Join(' ', Segment.Hosts.Where(watch.Has))} had the address at the end{router.Explanation}");
     }
 }

@@ -8,6 +8,9 @@ internal abstract class Router : IDisposable
     /// <summary>Name of the contender in reports.</summary>
     public abstract string Name { get; }
 
+    /// <summary>Why the address is where it is, as the programs tell it, each line after a line break; empty: they do not.</summary>
+    public virtual string Explanation => "";
+
     /// <summary>Starts, or starts again, the program of one host.</summary>
     public abstract void Start(string host);
 
