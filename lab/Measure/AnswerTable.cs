@@ -8,11 +8,13 @@ namespace HaActors.Lab.Measure;
 /// </summary>
 /// <param name="hosts">Names of the machines that are asked.</param>
 /// <param name="addresses">What they are asked for, and the vrid or vhid of each.</param>
-internal sealed class AnswerTable(IReadOnlyList<string> hosts, IReadOnlyList<(string Address, byte Id)> addresses)
+/// <param name="stranger">The one of them that runs a router which is not ours; null: none does.</param>
+internal sealed class AnswerTable(IReadOnlyList<string> hosts, IReadOnlyList<(string Address, byte Id)> addresses, string? stranger = null)
 {
     private readonly uint[] _answers = new uint[addresses.Count];       // a bit per host, of the present round
     private readonly Dictionary<(int Address, int A, int B), Open> _open = [];
     private readonly Dictionary<(byte Id, int Host), long> _ranks = [];
+    private readonly Dictionary<byte, long> _strangerSent = [];
     private readonly List<DoubleAnswer> _closed = [];
     private bool _isStale;
 
@@ -24,7 +26,12 @@ internal sealed class AnswerTable(IReadOnlyList<string> hosts, IReadOnlyList<(st
 
     /// <summary>A machine sent an advert.</summary>
     /// <param name="rank">See <see cref="Network.Rough.AdvertView"/>.</param>
-    public void Sent(byte id, int from, long rank) => _ranks[(id, from)] = rank;
+    public void Sent(byte id, int from, long rank, long now)
+    {
+        _ranks[(id, from)] = rank;
+        if (hosts[from] == stranger)
+            _strangerSent[id] = now;
+    }
 
     /// <summary>An advert did not reach another machine. It counts if it would have ended a double answer.</summary>
     public void Lost(byte id, int from, int to, long rank, long now)
@@ -90,16 +97,25 @@ internal sealed class AnswerTable(IReadOnlyList<string> hosts, IReadOnlyList<(st
     private void Note((int Address, int A, int B) key, bool both, long now)
     {
         if (both && _open.TryGetValue(key, out var open))
+        {
             open.Last = now;
+            if (hosts[key.A] == stranger || hosts[key.B] == stranger)
+                open.StrangerSilent = Math.Max(open.StrangerSilent, now - Math.Max(open.First, _strangerSent.GetValueOrDefault(addresses[key.Address].Id)));
+        }
         else if (both)
+        {
             _open[key] = new Open { First = now, Last = now };
+        }
         else if (_open.Remove(key, out var ended))
+        {
             _closed.Add(Close(key, ended));
+        }
     }
 
     private DoubleAnswer Close((int Address, int A, int B) key, Open open) => new(
         addresses[key.Address].Address, (hosts[key.A], hosts[key.B]), Stopwatch.GetElapsedTime(open.First, open.Last), open.Lost,
-        open.Lost == 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(open.First, open.LastLost), open.Late);
+        open.Lost == 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(open.First, open.LastLost), open.Late)
+    { StrangerSilent = Stopwatch.GetElapsedTime(0, open.StrangerSilent) };
 
     private sealed class Open
     {
@@ -110,6 +126,8 @@ internal sealed class AnswerTable(IReadOnlyList<string> hosts, IReadOnlyList<(st
         public int Lost { get; set; }
 
         public long LastLost { get; set; }
+
+        public long StrangerSilent { get; set; }
 
         public TimeSpan Late { get; set; }
     }

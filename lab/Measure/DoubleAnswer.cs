@@ -15,10 +15,17 @@ namespace HaActors.Lab.Measure;
 /// <param name="Late">What the measuring network itself was late by at worst, meanwhile; and a node, if it was held up.</param>
 public sealed record DoubleAnswer(string Address, (string, string) Hosts, TimeSpan Length, int Lost, TimeSpan Unheard, TimeSpan Late)
 {
+    /// <summary>
+    /// The longest that a stranger among the two sent no advert, meanwhile. For what is beyond an interval it was held up: its kernel answers, and it
+    /// neither defends the address nor gives it up.
+    /// </summary>
+    public TimeSpan StrangerSilent { get; init; }
+
     /// <summary>The longest that the protocol explains.</summary>
     /// <param name="interval">Between adverts.</param>
     /// <param name="jitter">The longest that the network holds a frame.</param>
-    public TimeSpan Bound(TimeSpan interval, TimeSpan jitter) => Unheard + (4 * interval) + jitter + Late;
+    public TimeSpan Bound(TimeSpan interval, TimeSpan jitter) =>
+        Unheard + (4 * interval) + jitter + Late + (StrangerSilent > interval ? StrangerSilent - interval : TimeSpan.Zero);
 
     public override string ToString() =>
         $"{Address}: {Hosts.Item1} and {Hosts.Item2} both answered for {Length.TotalMilliseconds:0} ms, {Lost} adverts lost in the first {Unheard.TotalMilliseconds:0} ms";

@@ -75,8 +75,8 @@ public sealed class MeasureTests
     public void Double_answer_may_last_as_long_as_the_better_nodes_adverts_are_lost()
     {
         var table = new AnswerTable(["a", "b"], [(Address, 51)]);
-        table.Sent(51, from: 0, rank: 200);
-        table.Sent(51, from: 1, rank: 100);
+        table.Sent(51, from: 0, rank: 200, At(0));
+        table.Sent(51, from: 1, rank: 100, At(0));
         for (var ms = 0; ms <= 500; ms += 10)
         {
             table.Answer(0, 0);
@@ -95,8 +95,25 @@ public sealed class MeasureTests
         var seen = Assert.Single(table.Take());
         Assert.Equal((500, 1, 100), (seen.Length.TotalMilliseconds, seen.Lost, seen.Unheard.TotalMilliseconds));
         Assert.Equal(100 + (4 * 50) + 7, seen.Bound(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(7)).TotalMilliseconds);
+    }
 
-        static long At(int milliseconds) => milliseconds * System.Diagnostics.Stopwatch.Frequency / 1000;
+    [Theory]
+    [InlineData("a", 50, 200)]
+    [InlineData("a", 400, 550)]
+    [InlineData("c", 400, 200)]
+    public void Double_answer_may_last_as_long_as_a_stranger_in_it_is_held_up(string stranger, int advertEvery, int bound)
+    {
+        var table = new AnswerTable(["a", "b", "c"], [(Address, 51)], stranger);
+        for (var ms = 1000; ms <= 1500; ms += 10)
+        {
+            table.Answer(0, 0);
+            table.Answer(0, 1);
+            table.EndRound(At(ms), (_, _) => false);
+            if ((ms - 1000) % advertEvery == 0)
+                table.Sent(51, from: 0, rank: 200, At(ms));
+        }
+
+        Assert.Equal(bound, Assert.Single(table.Take()).Bound(TimeSpan.FromMilliseconds(50), TimeSpan.Zero).TotalMilliseconds);
     }
 
     [Fact]
@@ -113,6 +130,8 @@ public sealed class MeasureTests
             return advert.Rank;
         }
     }
+
+    private static long At(int milliseconds) => milliseconds * System.Diagnostics.Stopwatch.Frequency / 1000;
 
     private static void AwaitPings(PingProbe probe) => LabFixture.Until(() => probe.Sent > 200, Patience, "it pings");
 }

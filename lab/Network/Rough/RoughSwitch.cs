@@ -37,11 +37,11 @@ public sealed class RoughSwitch : IDisposable
     private long _order;
     private volatile bool _stop;
 
-    private RoughSwitch(string[] hosts, IReadOnlyList<(string Address, byte Id)> asked, int seed)
+    private RoughSwitch(string[] hosts, IReadOnlyList<(string Address, byte Id)> asked, int seed, string? stranger)
     {
         _hosts = hosts;
         _asked = [.. asked.Select(one => (IPAddress.Parse(one.Address), one.Id))];
-        _answers = new AnswerTable(hosts, asked);
+        _answers = new AnswerTable(hosts, asked, stranger);
         _troubles = new Trouble[hosts.Length, hosts.Length];
         _random = new Random(seed);
         foreach (var host in hosts)
@@ -54,7 +54,9 @@ public sealed class RoughSwitch : IDisposable
     /// <summary>Takes hosts of the lab over from its bridge, before their programs start.</summary>
     /// <param name="asked">The addresses to be watched, and the vrid or vhid of each.</param>
     /// <param name="seed">Of what is lost and how long frames are held.</param>
-    public static RoughSwitch Start(IEnumerable<string> hosts, IReadOnlyList<(string Address, byte Id)> asked, int seed) => new([.. hosts], asked, seed);
+    /// <param name="stranger">The host that runs a router which is not ours; null: none does.</param>
+    public static RoughSwitch Start(IEnumerable<string> hosts, IReadOnlyList<(string Address, byte Id)> asked, int seed, string? stranger = null) =>
+        new([.. hosts], asked, seed, stranger);
 
     /// <summary>Sets the trouble of each way; the ways that are not named have none. What is held goes on.</summary>
     public void Set(Func<string, string, Trouble> trouble)
@@ -142,7 +144,7 @@ public sealed class RoughSwitch : IDisposable
         _places[Mac(frame[6..])] = from;
         var isAdvert = AdvertView.TryRead(frame, out var advert);
         if (isAdvert)
-            _answers.Sent(advert.Id, from, advert.Rank);
+            _answers.Sent(advert.Id, from, advert.Rank, Stopwatch.GetTimestamp());
 
         var known = (frame[0] & 1) == 0 && _places.TryGetValue(Mac(frame), out var place) ? place : -1;
         for (var to = 0; to < _ports.Length; to++)

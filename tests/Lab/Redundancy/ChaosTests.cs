@@ -19,7 +19,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     {
         Keepalived.Require();
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("c", "10.77.0.13/24"));
-        using var network = RoughSwitch.Start(["a", "b", "c"], [(Vip, 51)], seed: priority);
+        using var network = RoughSwitch.Start(["a", "b", "c"], [(Vip, 51)], seed: priority, stranger: "b");
         using var a = On("a").Open(200, Dialect.Vrrp3.Settings());
         using var c = On("c").Open(100, Dialect.Vrrp3.Settings());
         using var keepalived = Keepalived.On("b", priority, Dialect.Vrrp3);
