@@ -70,6 +70,10 @@ internal sealed class BigSite : IDisposable
     /// <summary>Whether a node holds one of them. It costs far less than <see cref="Spread"/>, which would take a twentieth of the processors from a start.</summary>
     public bool HasOwners() => Nodes.Any(node => File.ReadAllText($"/proc/{node.ProcessId}/net/fib_trie").Contains("10.77.1.", StringComparison.Ordinal));
 
+    /// <summary>Whether each node has logged of each backend that it uses all of its servers.</summary>
+    public bool UsesAllServers() => Nodes.All(node => File.ReadLines(node.Log)
+        .Count(line => line.Split(" uses ") is [_, var servers] && servers.Split(' ').Length == Servers / Backends) >= Backends);
+
     /// <summary>Why nodes became the owners of addresses, from what they logged.</summary>
     public string[] Takeovers() => [.. Nodes.SelectMany(node => File.ReadLines(node.Log)
         .Where(line => line.Contains(" to master: ", StringComparison.Ordinal)).Select(line => $"{node.Name}: {line}"))];

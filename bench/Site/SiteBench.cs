@@ -51,12 +51,15 @@ internal sealed class SiteBench(string programs)
         for (var looks = Stopwatch.StartNew(); looks.Elapsed < TimeSpan.FromSeconds(2);)
             _ = site.Spread();
         Machine.AwaitCalm();
+        var sinceStart = Stopwatch.StartNew();
         foreach (var node in site.Nodes)
             node.Start();
         var took = _story.Require(Patience, $"every one of {BigSite.Vips} addresses has an owner", () =>
             !site.Nodes.All(node => node.IsRunning) || (site.HasOwners() && site.Spread().Sum() == BigSite.Vips));
         Judge("the nodes", took, site.Nodes.Sum(Cpu) / Environment.ProcessorCount, LongestStart);
         _story.Await(Patience, "the nodes share them evenly", () => site.Spread() is var spread && spread.Sum() == BigSite.Vips && spread.Max() - spread.Min() <= 1);
+        _story.Await(Patience, $"each node has judged all {BigSite.Servers} servers", site.UsesAllServers);
+        _story.Say(string.Create(CultureInfo.InvariantCulture, $"that was {sinceStart.Elapsed.TotalSeconds:0.0} s after the start"));
         Report(site, "start");
     }
 

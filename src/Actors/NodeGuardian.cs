@@ -99,7 +99,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
         if (keepsChecks)
             _health.Tell(new HealthMessages.ReplaceBackends(settings));
         else
-            _health = Context.ActorOf(HealthSupervisor.Props(settings, _services), "health");
+            _health = Context.ActorOf(HealthSupervisor.Props(settings, _services, _timings), "health");
         _vips = Context.ActorOf(VipSupervisor.Props(settings, _services, _timings), "vips");
         _gossip = Context.ActorOf(GossipActor.Props(settings, _services, _timings), "gossip");
         _planner = Context.ActorOf(PlannerActor.Props(settings, _timings, _services.Time, _services.Outside), "planner");

@@ -47,6 +47,9 @@ public sealed record NodeTimings
     /// <summary>How long an open frontend waits for the first verdicts on a backend that a reload gives it.</summary>
     public TimeSpan FirstVerdictsTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long, at the start of a large site, most first probes wait for the addresses to have owners.</summary>
+    public TimeSpan SamplesLimit { get; init; } = TimeSpan.FromSeconds(3);
+
     /// <summary>Limit on the release of all addresses at a graceful stop.</summary>
     public TimeSpan ReleaseTimeout { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using HaActors.Actors.Health;
 using HaActors.Actors.Messages;
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Tracking;
@@ -72,8 +74,15 @@ public sealed record LocalFacts(
 
     /// <summary>The health report on one backend, in pieces that fit in a frame each.</summary>
     public IEnumerable<ClusterMessages.HealthReport> HealthReports(HealthMessages.BackendChanged backend, long incarnation, long version) =>
-        from piece in ClusterMessages.Piece.Of(backend.Servers, VerdictsPerMessage)
+        from piece in ClusterMessages.Piece.Of(WorthTelling(backend.Servers), VerdictsPerMessage)
         select new ClusterMessages.HealthReport(Settings.Node.Name, incarnation, version, backend.Backend, [.. piece.Entries.Select(Verdict)]) { Piece = piece.Piece };
+
+    // To say of thousands of servers that nothing is known of them would hold a start up.
+    private static ImmutableArray<HealthMessages.BackendServer> WorthTelling(ImmutableArray<HealthMessages.BackendServer> servers)
+    {
+        var probed = servers.RemoveAll(server => server is { State: HealthState.Starting, Last.Code: ProbeCode.Unknown });
+        return FirstVerdicts.AreCounted(servers.Length - probed.Length) ? probed : servers;
+    }
 
     private static ClusterMessages.ServerVerdict Verdict(HealthMessages.BackendServer server) => new(
         server.Server,

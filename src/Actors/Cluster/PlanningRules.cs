@@ -29,10 +29,13 @@ internal static class PlanningRules
         var nodes = picture.View.Nodes;
         var addresses = nodes.Values.Select(node => node.Endpoint).ToHashSet();
         var required = settings.Vips.SelectMany(vip => vip.Requires).ToHashSet();
+        required.ExceptWith(settings.Backends.Where(backend => backend.Servers.IsEmpty).Select(backend => backend.Name));
         return !settings.Seeds.IsEmpty && settings.Seeds.All(addresses.Contains)
             && picture.Absent.Entries.Keys.All(nodes.ContainsKey)
             && settings.Vips.SelectMany(vip => vip.Home is null ? vip.Eligible : vip.Eligible.Add(vip.Home)).All(nodes.ContainsKey)
-            && nodes.Values.All(node => node.IsUp && node.Reachable && picture.HasReported(node) && picture.Health.HasJudged(node.Name, required));
+            && nodes.Values.All(node => node.IsUp && node.Reachable && picture.HasReported(node) && required.All(backend => HasJudged(node.Name, backend)));
+
+        bool HasJudged(string node, string backend) => picture.Reports[node].FailedBackends.Contains(backend) || picture.Health.HasUsable(node, backend);
     }
 
     /// <summary>The planner's input from a picture.</summary>

@@ -36,10 +36,9 @@ public sealed class VerdictTable
         return null;
     }
 
-    /// <summary>Whether a node has its first verdict on each server of some backends.</summary>
-    public bool HasJudged(string node, IEnumerable<string> backends) =>
-        backends.All(backend => PiecesOf(node, backend) is { Count: > 0 } said
-            && said.TrueForAll(piece => piece.Servers.All(server => server.State != Words.Of(HealthState.Starting))));
+    /// <summary>Whether a node has found a usable server of a backend.</summary>
+    public bool HasUsable(string node, string backend) =>
+        PiecesOf(node, backend).Exists(piece => piece.Servers.Any(server => Words.HealthStateOf(server.State)?.IsUsable() == true));
 
     /// <summary>Puts a report in its place; pieces that a longer one had behind it go.</summary>
     public VerdictTable With(ClusterMessages.HealthReport report) => new(_pieces.RemoveRange(Behind(report)).SetItem(KeyOf(report), new Piece(report)));

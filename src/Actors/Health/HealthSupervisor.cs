@@ -12,7 +12,7 @@ namespace HaActors.Actors.Health;
 /// Owns a health-check actor per checked backend and an actor per agent, says who is on duty, and passes the verdict on a server on to
 /// those that track it. One per node, created by the guardian.
 /// </summary>
-public sealed class HealthSupervisor : ReceiveActor
+public sealed class HealthSupervisor : ReceiveActor, IWithTimers
 {
     // First probes are spread over this much, because until then nothing is known of the servers; the second ones over a whole
     // interval.
@@ -22,6 +22,7 @@ public sealed class HealthSupervisor : ReceiveActor
     private static readonly TimeSpan SpreadPerCheck = TimeSpan.FromMicroseconds(100);
 
     private readonly NodeServices _services;
+    private readonly NodeTimings _timings;
     private readonly DutyRoster _roster;
     private readonly Dictionary<string, IActorRef> _checks = [];        // by backend
     private readonly Dictionary<IActorRef, string> _backends = [];      // of checks and agents
@@ -30,9 +31,9 @@ public sealed class HealthSupervisor : ReceiveActor
     private readonly ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
     private ServiceSettings _settings;
 
-    public HealthSupervisor(ServiceSettings settings, NodeServices services)
+    public HealthSupervisor(ServiceSettings settings, NodeServices services, NodeTimings timings)
     {
-        (_settings, _services, _roster) = (settings, services, new DutyRoster(settings));
+        (_settings, _services, _timings, _roster) = (settings, services, timings, new DutyRoster(settings));
         _trackers = (from backend in settings.Backends
                      from server in backend.Servers
                      where !server.Health.Track.IsEmpty
@@ -44,28 +45,36 @@ public sealed class HealthSupervisor : ReceiveActor
         Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Backend)?.Tell(errors));
         Receive<ClusterPicture>(SetDuties);
         Receive<HealthMessages.ReplaceBackends>(Replace);
+        Receive<HealthCheckActor.CheckAll>(_ => CheckAll());
         Receive<Terminated>(Ended);
     }
 
-    public static Props Props(ServiceSettings settings, NodeServices services) =>
-        Akka.Actor.Props.Create(() => new HealthSupervisor(settings, services));
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(ServiceSettings settings, NodeServices services, NodeTimings timings) =>
+        Akka.Actor.Props.Create(() => new HealthSupervisor(settings, services, timings));
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();
 
-    protected override void PreStart() => Begin(_settings.Backends);
+    protected override void PreStart() => Begin(_settings.Backends, isStart: _services.Verdicts.IsEmpty);
 
-    private void Begin(IEnumerable<BackendSettings> backends)
+    private void Begin(IEnumerable<BackendSettings> backends, bool isStart = false)
     {
         var all = (from backend in backends
                    from server in backend.Servers
                    let check = backend.CheckOf(server)
                    where check is not null
                    select new { backend, server, check }).ToList();
+        var takesSamples = isStart && !_settings.Vips.IsEmpty && FirstVerdicts.ComeAfterAddresses(all.Count);
+        if (takesSamples)
+            Timers.StartSingleTimer(nameof(CheckAll), HealthCheckActor.CheckAll.Instance, _timings.SamplesLimit);
+
         var first = 0;
         foreach (var servers in all.GroupBy(each => each.backend.Name))
         {
             var starts = servers.Select((each, i) => new HealthCheckActor.Checked(each.server, StartOf(first + i, all.Count, each.check.Inter))).ToImmutableArray();
-            _checks[servers.Key] = Child(HealthCheckActor.Props(servers.First().backend, starts, _services), servers.Key);
+            var props = HealthCheckActor.Props(servers.First().backend, starts, _services, takesSamples && FirstVerdicts.AreCounted(starts.Length));
+            _checks[servers.Key] = Child(props, servers.Key);
             first += starts.Length;
         }
 
@@ -142,8 +151,23 @@ public sealed class HealthSupervisor : ReceiveActor
         }
     }
 
+    private void CheckAll()
+    {
+        Timers.Cancel(nameof(CheckAll));
+        foreach (var checks in _checks.Values)
+            checks.Tell(HealthCheckActor.CheckAll.Instance);
+    }
+
     private void SetDuties(ClusterPicture picture)
     {
+        if (Timers.IsTimerActive(nameof(CheckAll)))
+        {
+            // The others' words wait as well: to take them in costs as much.
+            if (picture.Owners().Count + picture.Foreign().Count < _settings.Vips.Length)
+                return;
+            CheckAll();
+        }
+
         // Who is about to begin anew would miss it; the next picture comes within a second.
         if (_ending.Count > 0)
             return;

@@ -28,6 +28,12 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
     private long _life;
     private long _failedBefore;
 
+    /// <summary>Whether it has ever probed.</summary>
+    public bool HasBegun => _life != 0;
+
+    /// <summary>Whether it goes before the other checks of its backend, which wait.</summary>
+    public bool IsSample { get; set; }
+
     /// <summary>Probes go on from what is known of the server.</summary>
     public void Begin() => Probe(start with { Counter = services.Verdicts.CounterOf(backend.Name, server) });
 
@@ -111,7 +117,7 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
         _state = state;
         var verdict = new HealthMessages.ServerChecked(backend.Name, server.Name, state, last, _since) { Failed = _failedBefore + _own.Failed };
         services.Verdicts.Remember(server, verdict);
-        context.Parent.Tell(verdict);
+        context.Parent.Tell(IsSample && state == HealthState.Up ? verdict with { IsSample = true } : verdict);
     }
 
     /// <summary>What the scheduler says, on its way through the actor's mailbox.</summary>

@@ -9,6 +9,8 @@ internal sealed class ServerNotes<T>
 {
     private readonly ConcurrentDictionary<ServerName, Entry> _notes = [];
 
+    public bool IsEmpty => _notes.IsEmpty;
+
     public void Remember(string backend, ServerSettings server, T note) => _notes[new ServerName(backend, server.Name)] = new Entry(server.Host, server.Port, note);
 
     /// <summary>Null: nothing is known of the server.</summary>

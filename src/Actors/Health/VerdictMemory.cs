@@ -26,6 +26,9 @@ public sealed class VerdictMemory
     /// <summary>Of whole backends, by name.</summary>
     internal ConcurrentDictionary<string, ServerHistory> Backends { get; } = [];
 
+    /// <summary>Whether no server has been judged, as at the start of the process.</summary>
+    public bool IsEmpty => _verdicts.IsEmpty;
+
     /// <summary>Takes a verdict down.</summary>
     public void Remember(ServerSettings server, HealthMessages.ServerChecked verdict) => _verdicts.Remember(verdict.Backend, server, verdict);
 

@@ -15,6 +15,9 @@ public static class HealthMessages
     {
         /// <summary>How many probes of this node failed while the server was up.</summary>
         public long Failed { get; init; }
+
+        /// <summary>The other servers of its backend are not probed yet, as the node has just started.</summary>
+        public bool IsSample { get; init; }
     }
 
     /// <summary>Traffic to a server fails: so many errors in a row reached the limit of its check.</summary>

@@ -53,6 +53,8 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    private bool HasOnlySample => _checks.Count == 1 && _checks.Values.Single().IsSample;
+
     /// <param name="node">This node, for <see cref="BackendSettings.PreferLocal"/>.</param>
     /// <param name="isNew">The data plane has no pool of it from an actor system before this one.</param>
     public static Props Props(BackendSettings backend, NodeSettings node, NodeServices services, bool isNew = false) =>
@@ -105,7 +107,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
             return;
         }
 
-        if (before is null && !FirstVerdicts.IsNamed(result.State, _backend.Servers.Length) && _checks.Count < _backend.Servers.Length)
+        if (before is null && !result.IsSample && !FirstVerdicts.IsNamed(result.State, _backend.Servers.Length) && _checks.Count < _backend.Servers.Length)
         {
             if (!Timers.IsTimerActive(nameof(FirstVerdictsWait)))
                 Timers.StartSingleTimer(nameof(FirstVerdictsWait), UpdateNow.Instance, FirstVerdictsWait);
@@ -129,7 +131,8 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
         var pool = PoolRules.PoolOf(_backend, candidates, _node.Address);
         var starting = candidates.Exists(server => server.State == HealthState.Starting);
         // Until a first verdict nothing is known: the data plane, which outlives the actor system, keeps the pool that it has.
-        var undecided = _pool is null && pool.Servers.IsEmpty && starting;
+        // Nor does a sample get the clients of all the others.
+        var undecided = _pool is null && starting && (pool.Servers.IsEmpty || HasOnlySample);
         if (undecided && _isNew)
             UseUnjudged(candidates);
         if (!undecided && pool != _pool)
@@ -166,7 +169,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     /// </summary>
     private void UseUnjudged(IEnumerable<ServerCandidate> candidates)
     {
-        var pool = PoolRules.PoolOf(_backend, candidates.Where(server => server.State == HealthState.Starting).Select(server => server with { State = HealthState.Up }), _node.Address);
+        var pool = PoolRules.PoolOf(_backend, candidates.Select(server => server.State == HealthState.Starting ? server with { State = HealthState.Up } : server), _node.Address);
         if (pool == _unjudged)
             return;
         try

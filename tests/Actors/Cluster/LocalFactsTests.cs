@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Redundancy;
 using HaActors.Tests.Fakes;
@@ -24,6 +25,19 @@ public sealed class LocalFactsTests
         var report = facts.Report(1, 1, Plan.None, Pictures.Of(1).View, new RedundancyCounters(0, 0, ImmutableSortedDictionary<string, long>.Empty, default, 0));
 
         Assert.Equal("v2", Assert.Single(report.Load!.Idle));
+    }
+
+    [Theory]
+    [InlineData(20, 21)]
+    [InlineData(21, 1)]
+    public void Many_servers_that_nobody_has_probed_are_left_out_of_reports(int unprobed, int reported)
+    {
+        var up = new HealthMessages.BackendServer("first", "", 100, HealthState.Up, new ProbeResult(ProbeCode.L4OK, "", default), default);
+        var waiting = Enumerable.Range(0, unprobed).Select(i => up with { Server = $"s{i}", State = HealthState.Starting, Last = up.Last with { Code = ProbeCode.Unknown } });
+
+        var report = Assert.Single(LocalFacts.Initial(Samples.Settings("h1", [])).HealthReports(new HealthMessages.BackendChanged("app", false, [up, .. waiting]), 1, 1));
+
+        Assert.Equal(("first", reported), (report.Servers[0].Server, report.Servers.Length));
     }
 
     /// <summary>A node of an earlier version sends no beats, and may be cut off from the cluster's port.</summary>

@@ -36,7 +36,7 @@ public sealed class PlanningRulesTests
     }
 
     [Fact]
-    public void Cluster_is_not_complete_before_its_first_verdicts()
+    public void Cluster_is_not_complete_before_each_required_backend_has_a_usable_server_or_has_failed()
     {
         var vips = Samples.Vips(1).Select(vip => vip with { Requires = ["app"] });
         var settings = Samples.Settings("h1", [.. vips]) with { Seeds = ["127.77.0.11:1"] };
@@ -44,7 +44,10 @@ public sealed class PlanningRulesTests
 
         Assert.False(PlanningRules.IsComplete(picture, settings));
         Assert.False(PlanningRules.IsComplete(picture.With(Said("starting")), settings));
-        Assert.True(PlanningRules.IsComplete(picture.With(Said("down")), settings));
+        Assert.False(PlanningRules.IsComplete(picture.With(Said("down")), settings));
+        Assert.True(PlanningRules.IsComplete(picture.With(Said("up")), settings));
+        Assert.True(PlanningRules.IsComplete(picture.Reporting("h1", report => report with { FailedBackends = ["app"] }), settings));
+        Assert.True(PlanningRules.IsComplete(picture, settings with { Backends = [Samples.Backend with { Servers = [] }] }));
     }
 
     private static ClusterMessages.HealthReport Said(string state) =>

@@ -1,0 +1,90 @@
+using Akka.Actor;
+using HaActors.Actors.Health;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Tests.Cluster;
+using HaActors.Actors.Traffic;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Health;
+
+/// <summary>At the start of a large site the addresses go before the first probes, but for one of each backend.</summary>
+public sealed class SampleTests : ActorTest
+{
+    private const int Many = 1001;
+
+    private static readonly NodeTimings Patient = Timings with { SamplesLimit = Patience * 4 };
+    private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(2)) with { Backends = [BackendOf(Many)] };
+
+    [Fact]
+    public async Task Other_servers_are_probed_when_every_address_has_an_owner()
+    {
+        var health = Start(HealthSupervisor.Props(Settings, Services, Patient));
+        Assert.True(Expect<HealthMessages.ServerChecked>() is { Server: "s0", State: HealthState.Up, IsSample: true });
+
+        health.Tell(Pictures.Of(2).Owning("h2", "v1"));
+        await UntilAsync(() => Probes.CountOf("s0") > 1);
+        Assert.Equal(0, Probes.CountOf("s1"));
+
+        health.Tell(Pictures.Of(2).Owning("h2", "v1").Hearing("h1", "v2", "10.77.0.9"));
+        Assert.False(LastVerdict().IsSample);
+    }
+
+    [Fact]
+    public void Other_servers_are_probed_at_once_if_the_sample_fails()
+    {
+        Probes.Set("s0", ProbeCode.L4CON);
+
+        Start(HealthSupervisor.Props(Settings, Services, Patient));
+
+        Assert.Equal(HealthState.Up, LastVerdict().State);
+    }
+
+    [Fact]
+    public void Other_servers_do_not_wait_for_ever_for_an_address_without_owner()
+    {
+        Start(HealthSupervisor.Props(Settings, Services, Timings with { SamplesLimit = TimeSpan.FromMilliseconds(50) }));
+
+        Assert.Equal(HealthState.Up, LastVerdict().State);
+    }
+
+    [Theory]
+    [InlineData(Many - 1, 2, false)]
+    [InlineData(Many, 0, false)]
+    [InlineData(Many, 2, true)]
+    public void No_sample_is_taken_of_few_servers_nor_without_addresses_nor_after_the_start(int servers, int vips, bool knowsOne)
+    {
+        var backend = BackendOf(servers);
+        if (knowsOne)
+            Services.Verdicts.Remember(backend.Servers[0], Passed("s0"));
+
+        Start(HealthSupervisor.Props(Settings with { Vips = Samples.Vips(vips), Backends = [backend] }, Services, Patient));
+
+        Assert.False(Expect<HealthMessages.ServerChecked>(verdict => verdict.Server == "s1").IsSample);
+    }
+
+    [Fact]
+    public void Sample_does_not_get_the_clients_of_all_the_others()
+    {
+        var actor = Start(BackendActor.Props(BackendOf(30), Settings.Node, Services, isNew: true));
+
+        actor.Tell(Passed("s0") with { IsSample = true });
+        Expect<HealthMessages.BackendChanged>(changed => changed.Servers[0].State == HealthState.Up);
+        Assert.Equal(30, Assert.Single(DataPlane.AllPools).Servers.Length);
+
+        actor.Tell(Passed("s1"));
+        Expect<HealthMessages.BackendChanged>(changed => changed.Servers[1].State == HealthState.Up);
+        Assert.Equal(["s0", "s1"], DataPlane.Pools["app"].Servers.Select(server => server.Name));
+    }
+
+    private static BackendSettings BackendOf(int servers) => Samples.Backend with
+    {
+        Check = Samples.Check with { Inter = TimeSpan.FromMilliseconds(500), Timeout = Patience },
+        Servers = [.. Enumerable.Range(0, servers).Select(i => new ServerSettings($"s{i}", "10.0.0.5", 80 + i, 100, false))],
+    };
+
+    private static HealthMessages.ServerChecked Passed(string server) => new("app", server, HealthState.Up, new ProbeResult(ProbeCode.L4OK, "", TimeSpan.Zero), default);
+
+    private HealthMessages.ServerChecked LastVerdict() => Expect<HealthMessages.ServerChecked>(verdict => verdict.Server == $"s{Many - 1}");
+}
