@@ -44,6 +44,9 @@ public sealed class HealthCheckActor : ReceiveActor
             BeginAll();
     }
 
+    // CheckAll comes only once.
+    protected override void PostRestart(Exception reason) => BeginAll();
+
     protected override void PostStop()
     {
         foreach (var check in _checks.Values)

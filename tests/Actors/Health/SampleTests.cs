@@ -4,6 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Tests.Cluster;
 using HaActors.Actors.Traffic;
 using HaActors.Net.Health;
+using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
 
@@ -47,6 +48,17 @@ public sealed class SampleTests : ActorTest
         Start(HealthSupervisor.Props(Settings, Services, Timings with { SamplesLimit = TimeSpan.FromMilliseconds(50) }));
 
         Assert.Equal(HealthState.Up, LastVerdict().State);
+    }
+
+    [Fact]
+    public void Checks_that_begin_anew_after_a_fault_take_no_sample()
+    {
+        var backend = BackendOf(2);
+        var checks = Start(HealthCheckActor.Props(backend, [.. backend.Servers.Select(server => new HealthCheckActor.Checked(server, default))], Services, takesSample: true));
+
+        checks.Tell(new ServerCheck.Told("unknown", 0, new CheckReport(HealthState.Up, default)));
+
+        Assert.Equal(HealthState.Up, Expect<HealthMessages.ServerChecked>(verdict => verdict.Server == "s1").State);
     }
 
     [Theory]
