@@ -21,7 +21,13 @@ internal sealed class NewsFilter<T>(Func<T, string> nameOf, Func<T, T, bool> say
         var old = new List<T>();
         var next = new List<T>();
         foreach (var entry in table)
-            (_told.TryGetValue(nameOf(entry), out var told) && saySame(told.Entry, entry) ? old : next).Add(entry);
+        {
+            var isOld = _told.TryGetValue(nameOf(entry), out var told) && saySame(told.Entry, entry);
+            (isOld ? old : next).Add(entry);
+            // The next report most likely has this very one, which need not be compared server by server.
+            if (isOld)
+                _told[nameOf(entry)] = (entry, told.Report);
+        }
 
         if (old.Count > 0 && _report - _repeated >= ReportsPerRepeat && old.MinBy(ReportOf) is var oldest && _report - ReportOf(oldest!) >= LeastAge)
         {
