@@ -25,7 +25,8 @@ internal static class Chaos
         var seed = Random.Shared.Next();
         var names = site.Nodes.Select(node => node.Name).ToList();
         story.Say($"seed {seed}");
-        using var network = RoughSwitch.Start([.. names, "client", Member], [.. site.Addresses.Select((address, i) => (address, (byte)(51 + i)))], seed);
+        using var network = RoughSwitch.Start(
+            [.. names, "client", Member], [.. site.Addresses.Select((address, i) => (address, (byte)(51 + i)))], seed, stranger: Member);
         var clocks = SteppedClock.Library is null ? [] : site.Nodes.Select(SteppedClock.Of).ToList();
         site.Configure(ChaosVip.Lines);
         ThreeNodes.Start(story, site);
