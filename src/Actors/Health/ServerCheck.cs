@@ -115,9 +115,13 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
         }
 
         _state = state;
-        var verdict = new HealthMessages.ServerChecked(backend.Name, server.Name, state, last, _since) { Failed = _failedBefore + _own.Failed };
+        var verdict = new HealthMessages.ServerChecked(backend.Name, server.Name, state, last, _since)
+        {
+            Failed = _failedBefore + _own.Failed,
+            IsSample = IsSample && state == HealthState.Up,
+        };
         services.Verdicts.Remember(server, verdict);
-        context.Parent.Tell(IsSample && state == HealthState.Up ? verdict with { IsSample = true } : verdict);
+        context.Parent.Tell(verdict);
     }
 
     /// <summary>What the scheduler says, on its way through the actor's mailbox.</summary>

@@ -90,6 +90,18 @@ public sealed class SampleTests : ActorTest
         Assert.Equal(["s0", "s1"], DataPlane.Pools["app"].Servers.Select(server => server.Name));
     }
 
+    [Fact]
+    public void Sample_does_not_get_them_by_a_reload_either()
+    {
+        Start(HealthSupervisor.Props(Settings, Services, Patient));
+        Expect<HealthMessages.ServerChecked>();
+
+        Start(BackendActor.Props(Settings.Backends[0], Settings.Node, Services));
+
+        Assert.Equal(HealthState.Up, Expect<HealthMessages.BackendChanged>().Servers[0].State);
+        Assert.Empty(DataPlane.AllPools);
+    }
+
     private static BackendSettings BackendOf(int servers) => Samples.Backend with
     {
         Check = Samples.Check with { Inter = TimeSpan.FromMilliseconds(500), Timeout = Patience },
