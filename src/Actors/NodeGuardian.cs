@@ -19,6 +19,8 @@ namespace HaActors.Actors;
 /// </summary>
 public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
 {
+    private const string ClusterWatch = "cluster-watch";
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly SettingsInForce _settings;
     private readonly NodeServices _services;
@@ -50,7 +52,8 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
         // These two outlive a reload: what happened before, or meanwhile, is what an operator asks about after one.
         _events = Context.ActorOf(EventLogActor.Props(settings.Current.Node.Name, services.Time, services.News), "events");
         _notify = Context.ActorOf(NotifyActor.Props(services.Notify), "notify");
-        Grow();
+        GrowLarge();
+        GrowSmall();
         Serving();
     }
 
@@ -91,23 +94,27 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
         Receive<GuardianMessages.Reconfigure>(Reconfigure);
     }
 
-    /// <param name="keepsChecks">The health supervisor is there, and only hears of the new settings.</param>
-    private void Grow(bool keepsChecks = false)
+    /// <summary>Those who have an actor or a fact for each server or VIP. They outlive a reload that changes only backends.</summary>
+    private IActorRef[] Large => [_traffic, _health, _vips, _gossip, _planner, _admin];
+
+    private void GrowLarge()
     {
         var settings = _settings.Current;
         _traffic = Context.ActorOf(TrafficSupervisor.Props(settings, _services, _timings), "traffic");
-        if (keepsChecks)
-            _health.Tell(new HealthMessages.ReplaceBackends(settings));
-        else
-            _health = Context.ActorOf(HealthSupervisor.Props(settings, _services, _timings), "health");
+        _health = Context.ActorOf(HealthSupervisor.Props(settings, _services, _timings), "health");
         _vips = Context.ActorOf(VipSupervisor.Props(settings, _services, _timings), "vips");
         _gossip = Context.ActorOf(GossipActor.Props(settings, _services, _timings), "gossip");
         _planner = Context.ActorOf(PlannerActor.Props(settings, _timings, _services.Time, _services.Outside), "planner");
+        _admin = Context.ActorOf(AdminActor.Props(settings, _services.Time), "admin");
+    }
+
+    private void GrowSmall()
+    {
+        var settings = _settings.Current;
         _trafficGossip = Context.ActorOf(TrafficGossipActor.Props(settings, _services, _timings), "traffic-gossip");
         _stickGossip = Context.ActorOf(StickGossipActor.Props(_services, _timings.Sparing(settings)), "stick-gossip");
         _limits = Context.ActorOf(LimitActor.Props(settings.Node.Name, _services, _timings.Sparing(settings)), "limits");
         _bans = Context.ActorOf(BanActor.Props(settings, _services, _timings), "bans");
-        _admin = Context.ActorOf(AdminActor.Props(settings, _services.Time), "admin");
         _counters = Context.ActorOf(CountersActor.Props(_services), "counters");
         _certificates = Context.ActorOf(CertificateActor.Props(settings, _services, _timings), "certificates");
         Context.ActorOf(TrackActor.Props(_services.Tracks), "tracks");
@@ -123,7 +130,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
         Receive<GossipMessages.PlanMade>(made => TellAll(made, _gossip, _events));
         Receive<VipMessages.VipStateChanged>(changed => TellAll(changed, _gossip, _admin, _events));
         // Not sooner: what a node reports first after a reload would be that it owns nothing.
-        Receive<VipMessages.VipsKnown>(_ => Context.ActorOf(ClusterWatchActor.Props(_timings.NamesakesAfter), "cluster-watch"));
+        Receive<VipMessages.VipsKnown>(_ => Context.ActorOf(ClusterWatchActor.Props(_timings.NamesakesAfter), ClusterWatch));
         Receive<SpreadMessages.SeatsChanged>(_gossip.Tell);
         Receive<SpreadMessages.SlotsDealt>(dealt => TellAll(dealt, _admin, _planner));
         Receive<VipMessages.VipRemarked>(_events.Tell);
@@ -240,16 +247,18 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
         _reconfigureAsker = Sender;
         _startResult = null;
         Timers.CancelAll();
-        // There may be thousands of checks: those of backends that stay as they are go on.
-        var keepsChecks = order.Next.ChangedBackends is not null && order.Next.Revision == _settings.Current.Revision + 1;
-        var ending = Context.GetChildren().Where(child => !child.Equals(_events) && !child.Equals(_notify) && !(keepsChecks && child.Equals(_health))).ToHashSet();
-        foreach (var child in ending)
+        var changed = order.Next.Revision == _settings.Current.Revision + 1 ? order.Next.ChangedBackends : null;
+        var old = Context.GetChildren().Except(changed is null ? [_events, _notify] : [_events, _notify, Context.Child(ClusterWatch), .. Large]).ToHashSet();
+        foreach (var child in old)
         {
             Context.Watch(child);
-            Context.Stop(child);
+            // It answers the orders that it has first.
+            child.Tell(PoisonPill.Instance);
         }
 
-        Become(() => Regrowing(order.Next, keepsChecks, ending, [.. ending]));
+        if (changed is not null)
+            TellAll(new ReloadMessages.EndBackends(changed), _traffic, _health);
+        Become(() => Regrowing(order.Next, changed, old, changed is null ? [.. old] : [.. old, _traffic, _health]));
     }
 
     private void Abandon(ServiceSettings old, ServiceSettings next)
@@ -272,28 +281,45 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
     /// The old tree is ending; everybody waits for the new one. What the old one still says may be about what is gone, and the new one says all of it
     /// anew; only remarks are said once.
     /// </summary>
-    private void Regrowing(ServiceSettings next, bool keepsChecks, HashSet<IActorRef> ending, HashSet<IActorRef> old)
+    /// <param name="changed">The backends, if nothing else has changed.</param>
+    /// <param name="old">The children that end.</param>
+    /// <param name="awaited">Those, and who ends actors of its own.</param>
+    private void Regrowing(ServiceSettings next, ImmutableHashSet<string>? changed, HashSet<IActorRef> old, HashSet<IActorRef> awaited)
     {
-        Receive<Terminated>(ended =>
-        {
-            if (ending.Remove(ended.ActorRef) && ending.Count > 0)
-                return;
-
-            Abandon(_settings.Current, next);
-            _services.Tracks.Use(next.Tracks);
-            _services.Verdicts.Keep(next);
-            _settings.Current = next;
-            Grow(keepsChecks);
-            Become(Serving);
-            Stash.UnstashAll();
-        });
+        Receive<Terminated>(ended => Ended(ended.ActorRef));
+        Receive<ReloadMessages.BackendsEnded>(_ => Ended(Sender));
         Receive<VipMessages.VipRemarked>(_events.Tell);
         Receive<TrafficMessages.FrontendRemarked>(_events.Tell);
+        Receive<TrafficMessages.ListenersReady>(_ => { });
+        Receive<IBackendMessage>(said => changed?.Contains(said.Backend) == true, _ => { });
+        // The actors of the other backends hear it from nobody else.
+        Receive<OverrideTable>(_ => changed is not null, overrides => _traffic.Tell(overrides));
         ReceiveAny(_ =>
         {
             if (!old.Contains(Sender))
                 Stash.Stash();
         });
+
+        void Ended(IActorRef child)
+        {
+            if (awaited.Remove(child) && awaited.Count == 0)
+                Regrow(next, changed);
+        }
+    }
+
+    private void Regrow(ServiceSettings next, ImmutableHashSet<string>? changed)
+    {
+        Abandon(_settings.Current, next);
+        _services.Tracks.Use(next.Tracks);
+        _services.Verdicts.Keep(next);
+        _settings.Current = next;
+        if (changed is null)
+            GrowLarge();
+        else
+            TellAll(new ReloadMessages.BackendsReplaced(next, changed), Large);
+        GrowSmall();
+        Become(Serving);
+        Stash.UnstashAll();
     }
 
     /// <summary>How far a graceful stop has come; null: not there yet.</summary>

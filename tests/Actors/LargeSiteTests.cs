@@ -14,23 +14,6 @@ namespace HaActors.Actors.Tests;
 /// <summary>What a node does costs by what changes, not by what there is.</summary>
 public sealed class LargeSiteTests : ActorTest
 {
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Checks_outlive_a_reload_of_other_backends_only(bool isOfBackends)
-    {
-        var settings = Samples.Settings("h1", []);
-        var node = System.ActorOf(NodeGuardian.Props(new SettingsInForce(settings), Services, Timings));
-        Task<IActorRef> ChecksAsync() => System.ActorSelection(node.Path / "health").ResolveOne(Patience);
-        await node.Ask<GuardianMessages.StartResult>(GuardianMessages.GetStartResult.Instance, Patience);
-        var before = await ChecksAsync();
-
-        await node.Ask<GuardianMessages.Reconfigured>(
-            new GuardianMessages.Reconfigure(settings with { Revision = settings.Revision + 1, ChangedBackends = isOfBackends ? ["other"] : null }), Patience);
-
-        Assert.Equal(isOfBackends, before.Equals(await ChecksAsync()));
-    }
-
     [Fact]
     public async Task First_good_verdicts_on_a_large_backend_make_few_pools()
     {

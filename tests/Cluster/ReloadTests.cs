@@ -110,8 +110,10 @@ public sealed class ReloadTests
         Assert.Equal(["other"], node.DataPlane.Frontends.Keys);
     }
 
-    [Fact]
-    public async Task Server_that_a_reload_brings_gets_nothing_while_others_know_that_it_is_down()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Server_that_a_reload_brings_gets_nothing_while_others_know_that_it_is_down(bool isOfBackends)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
@@ -119,13 +121,13 @@ public sealed class ReloadTests
         second.Probes.Set("s3", ProbeCode.L7STS);
         var s3 = Samples.Backend.Servers[0] with { Name = "s3", Port = 8083 };
         var known = Samples.Backend with { Servers = Samples.Backend.Servers.Add(s3) };
-        await ReloadAsync(second, With(second, 2, known));
+        await ReloadAsync(second, With(second, 2, known, isOfBackends));
         await TestCluster.UntilAsync(async () => await StateAsync(second, "h2", "s3") == "down", "s3 is down");
 
         // h1 would find out for itself in an hour only.
         var never = Samples.Check with { StartDelay = TimeSpan.FromHours(1) };
         var own = ServerHealthSettings.None with { Check = never };
-        await ReloadAsync(first, With(first, 2, known with { Servers = known.Servers.SetItem(2, s3 with { Health = own }) }));
+        await ReloadAsync(first, With(first, 2, known with { Servers = known.Servers.SetItem(2, s3 with { Health = own }) }, isOfBackends));
         await TestCluster.UntilAsync(async () => await StateAsync(first, "h1", "s3") == "down", "h1 goes by the other's word");
 
         Assert.Equal(0, first.Probes.CountOf("s3"));
@@ -133,23 +135,25 @@ public sealed class ReloadTests
         second.Probes.Set("s3", ProbeCode.L7OK);
         await TestCluster.UntilAsync(() => first.DataPlane.Pools["app"].Servers.Length == 3, "h1 hears that s3 is up");
         // Up there is not up here, where a reload has the name s3 stand for another machine.
-        await ReloadAsync(first, With(first, 3, known with { Servers = known.Servers.SetItem(2, s3 with { Port = 8084, Health = own }) }));
+        await ReloadAsync(first, With(first, 3, known with { Servers = known.Servers.SetItem(2, s3 with { Port = 8084, Health = own }) }, isOfBackends));
         await TestCluster.UntilAsync(async () => await StateAsync(first, "h1", "s3") == "starting", "s3 is unknown");
         await TestCluster.UntilAsync(() => first.DataPlane.Pools["app"].Servers.Length == 2, "s3 gets nothing");
         Assert.DoesNotContain(first.DataPlane.AllPools, pool => pool.Servers.Any(server => server is { Name: "s3", Endpoint.Port: 8084 }));
     }
 
-    [Fact]
-    public async Task Server_that_was_gone_for_a_revision_is_unknown_when_it_comes_back()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Server_that_was_gone_for_a_revision_is_unknown_when_it_comes_back(bool isOfBackends)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
         await AllUpAsync(node, servers: 2);
-        await ReloadAsync(node, With(node, 2, Samples.Backend with { Servers = [Samples.Backend.Servers[1]] }));
+        await ReloadAsync(node, With(node, 2, Samples.Backend with { Servers = [Samples.Backend.Servers[1]] }, isOfBackends));
 
         var later = Samples.Backend with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } };
-        await ReloadAsync(node, With(node, 3, later));
+        await ReloadAsync(node, With(node, 3, later, isOfBackends));
 
         await TestCluster.UntilAsync(async () => await StateAsync(node, "h1", "s1") == "starting", "s1 is unknown");
         // The other one was there all the time.
@@ -174,8 +178,10 @@ public sealed class ReloadTests
         await TestCluster.UntilAsync(() => node.DataPlane.Pools.TryGetValue("other", out var pool) && pool.Servers.Length == 2, "the new backend serves");
     }
 
-    [Fact]
-    public async Task Server_that_its_agent_holds_in_maintenance_gets_nothing_after_a_reload()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Server_that_its_agent_holds_in_maintenance_gets_nothing_after_a_reload(bool isOfBackends)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
@@ -184,13 +190,13 @@ public sealed class ReloadTests
         var asked = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { Agent = agent } };
         var backend = Samples.Backend with { Servers = Samples.Backend.Servers.SetItem(0, asked) };
         node.Probes.Agents["s1"] = "maint";
-        await ReloadAsync(node, With(node, 2, backend));
+        await ReloadAsync(node, With(node, 2, backend, isOfBackends));
         await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "the agent is heard");
 
         // It cannot be asked any more.
         node.Probes.Agents.Clear();
         node.DataPlane.AllPools.Clear();
-        await ReloadAsync(node, With(node, 3, backend));
+        await ReloadAsync(node, With(node, 3, backend, isOfBackends));
 
         await TestCluster.UntilAsync(() => !node.DataPlane.AllPools.IsEmpty, "the new actors have made a pool");
         Assert.All(node.DataPlane.AllPools, pool => Assert.Equal("s2", Assert.Single(pool.Servers).Name));
@@ -248,8 +254,9 @@ public sealed class ReloadTests
         return (from, to);
     }
 
-    private static ServiceSettings With(TestNode node, int revision, BackendSettings backend) =>
-        Samples.Settings(node.Name, Samples.Vips(6)) with { Revision = revision, Backends = [backend] };
+    /// <param name="isOfBackends">The node is told that nothing but this backend has changed.</param>
+    private static ServiceSettings With(TestNode node, int revision, BackendSettings backend, bool isOfBackends = false) =>
+        Samples.Settings(node.Name, Samples.Vips(6)) with { Revision = revision, Backends = [backend], ChangedBackends = isOfBackends ? [backend.Name] : null };
 
     /// <summary>By their verdicts: the pool of a new backend has its servers before anybody has judged them.</summary>
     private static Task AllUpAsync(TestNode node, int servers) => TestCluster.UntilAsync(

@@ -19,39 +19,53 @@ public sealed class AdminActor : ReceiveActor
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
     private TrafficMessages.ClusterTraffic _everywhere = TrafficMessages.ClusterTraffic.None;
     private DataPlaneCounters _counters = new([], []);
+    private ServiceSettings _settings;
     private ClusterPicture? _picture;
     private GapTimes _gaps = GapTimes.None;
 
     public AdminActor(ServiceSettings settings, TimeProvider time)
     {
+        _settings = settings;
+
         Receive<ClusterPicture>(picture => _picture = picture);
         Receive<VipMessages.VipStateChanged>(VipStateChanged);
         Receive<SpreadMessages.SlotsDealt>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<HealthMessages.BackendChanged>(changed => _backends[changed.Backend] = changed);
         Receive<TrafficMessages.BackendTraffic>(traffic => _traffic[traffic.Backend] = traffic);
 
+        Receive<ReloadMessages.BackendsReplaced>(BackendsReplaced);
         Receive<TrackMessages.TrackChanged>(changed => _tracks[changed.State.Name] = changed.State);
 
-        Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.Tracks(settings, _tracks, time)));
+        Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.Tracks(_settings, _tracks, time)));
         Receive<TrafficMessages.AllCountersRead>(read => _counters = read.Counters);
-        Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(new AdminMessages.TrafficCsv(HaproxyLines.Of(settings, _counters, _backends, time), _counters)));
+        Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(new AdminMessages.TrafficCsv(HaproxyLines.Of(_settings, _counters, _backends, time), _counters)));
         Receive<TrafficMessages.ClusterTraffic>(traffic => _everywhere = traffic);
 
-        Receive<AdminMessages.GetVips>(_ => Sender.Tell(ClusterTables.Vips(settings, _picture, _vips, _slots) with { Gaps = _gaps }));
-        Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.Nodes(settings, _picture, time)));
-        Receive<AdminMessages.GetServers>(_ => Sender.Tell(ClusterTables.Servers(settings, _backends, _traffic, _everywhere)));
-        Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.Traffic(settings, _everywhere, get.WithServers)));
-        Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.Health(settings, _picture)));
+        Receive<AdminMessages.GetVips>(_ => Sender.Tell(ClusterTables.Vips(_settings, _picture, _vips, _slots) with { Gaps = _gaps }));
+        Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.Nodes(_settings, _picture, time)));
+        Receive<AdminMessages.GetServers>(_ => Sender.Tell(ClusterTables.Servers(_settings, _backends, _traffic, _everywhere)));
+        Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.Traffic(_settings, _everywhere, get.WithServers)));
+        Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.Health(_settings, _picture)));
         Receive<AdminMessages.GetOverview>(_ => Sender.Tell(new AdminMessages.Overview(
-            ClusterTables.Vips(settings, _picture, _vips, _slots).Rows,
-            ClusterTables.Nodes(settings, _picture, time).Rows,
-            ClusterTables.Servers(settings, _backends, _traffic, _everywhere).Rows,
-            ClusterTables.Health(settings, _picture).Rows,
-            TrafficTables.Traffic(settings, _everywhere).Rows)));
+            ClusterTables.Vips(_settings, _picture, _vips, _slots).Rows,
+            ClusterTables.Nodes(_settings, _picture, time).Rows,
+            ClusterTables.Servers(_settings, _backends, _traffic, _everywhere).Rows,
+            ClusterTables.Health(_settings, _picture).Rows,
+            TrafficTables.Traffic(_settings, _everywhere).Rows)));
     }
 
     public static Props Props(ServiceSettings settings, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new AdminActor(settings, time));
+
+    private void BackendsReplaced(ReloadMessages.BackendsReplaced replaced)
+    {
+        _settings = replaced.Next;
+        foreach (var backend in replaced.Changed)
+        {
+            _backends.Remove(backend);
+            _traffic.Remove(backend);
+        }
+    }
 
     private void VipStateChanged(VipMessages.VipStateChanged changed)
     {

@@ -18,7 +18,6 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private const int RoundsPerRepeat = 5;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Net.Model.ServiceSettings _settings;
     private readonly NodeServices _services;
     private readonly NodeTimings _timings;
     private readonly long _incarnation;
@@ -31,7 +30,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     public GossipActor(Net.Model.ServiceSettings settings, NodeServices services, NodeTimings timings)
     {
-        (_settings, _services, _timings, _facts) = (settings, services, timings, LocalFacts.Initial(settings));
+        (_services, _timings, _facts) = (services, timings, LocalFacts.Initial(settings));
         var self = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress;
         _incarnation = self.Uid;
         _picture = ClusterPicture.Empty(self.Address) with { Plan = services.Memory.Last, Absent = services.Memory.Absent };
@@ -50,6 +49,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         Receive<GossipMessages.NodeStops>(_ => Learn(_facts with { Drained = true }));
         // Clients wait for others to know.
         Receive<SpreadMessages.SeatsChanged>(_ => Report());
+        Receive<ReloadMessages.BackendsReplaced>(BackendsReplaced);
         Receive<SendReports>(_ => Report());
         Receive<ShowPicture>(_ => ShowNews(_picture));
         Receive<Tick>(_ => OnTick());
@@ -127,7 +127,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     {
         if (_picture.View.Nodes.ContainsKey(node))
             return new AdminMessages.ChangeResult(false, $"{node} is a member of the cluster: stop it first");
-        if (AbsentNodes.Of(_settings, _picture).FirstOrDefault(lost => lost.Node == node) is not { } entry)
+        if (AbsentNodes.Of(_facts.Settings, _picture).FirstOrDefault(lost => lost.Node == node) is not { } entry)
             return new AdminMessages.ChangeResult(false, $"no node {node} is down");
 
         Remember(_picture.Absent.Saying(node, entry.Address, true, _services.Time.GetUtcNow()));
@@ -178,10 +178,23 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         _facts = _facts with { Backends = _facts.Backends.SetItem(changed.Backend, changed) };
         // Every probe brings a new duration: only a verdict is worth a message of its own.
         if (before is null || before.Failed != changed.Failed
-            || !before.Servers.Select(server => server.State).SequenceEqual(changed.Servers.Select(server => server.State)))
+            || !before.Servers.Select(VerdictOn).SequenceEqual(changed.Servers.Select(VerdictOn)))
         {
             ReportSoon();
         }
+
+        static (string, string, Net.Health.HealthState) VerdictOn(HealthMessages.BackendServer server) => (server.Server, server.Address, server.State);
+    }
+
+    private void BackendsReplaced(ReloadMessages.BackendsReplaced replaced)
+    {
+        // Words on a new backend go too: they may be from before a reload that took one of its name away.
+        var lasting = replaced.Next.Backends.Select(backend => backend.Name).Intersect(_facts.Settings.Backends.Select(backend => backend.Name)).ToHashSet();
+        var gone = _facts.Backends.Keys.Except(lasting).ToList();
+        _facts = _facts with { Settings = replaced.Next, Backends = _facts.Backends.RemoveRange(gone) };
+        _picture = _picture with { Health = _picture.Health.Only(lasting) };
+        gone.ForEach(_verdicts.Forget);
+        Report();
     }
 
     private void Learn(LocalFacts facts)

@@ -42,5 +42,8 @@ internal sealed class NewsFilter<T>(Func<T, string> nameOf, Func<T, T, bool> say
     /// <summary>Somebody has come who has heard nothing.</summary>
     public void Forget() => _told.Clear();
 
+    /// <summary>An entry has left the table; one of its name would be news.</summary>
+    public void Forget(string name) => _told.Remove(name);
+
     private long ReportOf(T entry) => _told[nameOf(entry)].Report;
 }

@@ -21,13 +21,13 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly PendingOrders _orders = new();
-    private readonly ServiceSettings _settings;
     private readonly NodeTimings _timings;
     private readonly TimeProvider _time;
     private readonly OutsideNodes _outside;
     private readonly FlapScores _flaps;
     private readonly MoveBudget _budget;
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
+    private ServiceSettings _settings;
     private ClusterPicture? _picture;
     private Plan _result = Plan.None;
     private ImmutableHashSet<string> _present = [];     // when this node planned last
@@ -46,6 +46,7 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
 
         Receive<ClusterPicture>(PictureChanged);
         Receive<SpreadMessages.SlotsDealt>(dealt => _slots[dealt.Vip] = dealt.Shares);
+        Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
         Receive<PlanNow>(_ => Waited());
         Receive<AdminMessages.MoveVip>(MoveVip);
         Receive<AdminMessages.ReleaseVip>(ReleaseVip);

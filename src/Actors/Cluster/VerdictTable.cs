@@ -47,6 +47,9 @@ public sealed class VerdictTable
     public VerdictTable Without(ImmutableHashSet<string> nodes) =>
         _pieces.Keys.Where(key => nodes.Contains(key.Node)).ToList() is { Count: > 0 } gone ? new(_pieces.RemoveRange(gone)) : this;
 
+    /// <summary>Forgets what was said of other backends.</summary>
+    public VerdictTable Only(IReadOnlySet<string> backends) => new(_pieces.RemoveRange(_pieces.Keys.Where(key => !backends.Contains(key.Backend))));
+
     private static (string Node, string Backend, int Piece) KeyOf(ClusterMessages.HealthReport report) => (report.Node, report.Backend, report.Piece.Number);
 
     private IEnumerable<(string Node, string Backend, int Piece)> Behind(ClusterMessages.HealthReport report)

@@ -25,9 +25,7 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
     private readonly NodeTimings _timings;
     private readonly DutyRoster _roster;
     private readonly Dictionary<string, IActorRef> _checks = [];        // by backend
-    private readonly Dictionary<IActorRef, string> _backends = [];      // of checks and agents
-    private readonly HashSet<IActorRef> _ending = [];       // of backends that have changed
-    private readonly HashSet<string> _changed = [];         // those, until all of them have ended
+    private readonly BackendChildren _children = new(Context);
     private readonly ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
     private ServiceSettings _settings;
 
@@ -44,9 +42,10 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
         Receive<HealthMessages.AgentSaid>(said => Context.Parent.Tell(said));
         Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Backend)?.Tell(errors));
         Receive<ClusterPicture>(SetDuties);
-        Receive<HealthMessages.ReplaceBackends>(Replace);
+        Receive<ReloadMessages.EndBackends>(End);
+        Receive<ReloadMessages.BackendsReplaced>(Replace);
         Receive<HealthCheckActor.CheckAll>(_ => CheckAll());
-        Receive<Terminated>(Ended);
+        Receive<Terminated>(_children.Ended);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -74,7 +73,7 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
         {
             var starts = servers.Select((each, i) => new HealthCheckActor.Checked(each.server, StartOf(first + i, all.Count, each.check.Inter))).ToImmutableArray();
             var props = HealthCheckActor.Props(servers.First().backend, starts, _services, takesSamples && FirstVerdicts.AreCounted(starts.Length));
-            _checks[servers.Key] = Child(props, servers.Key);
+            _checks[servers.Key] = _children.Start(props, servers.Key, servers.Key);
             first += starts.Length;
         }
 
@@ -85,41 +84,23 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
         for (var i = 0; i < asked.Count; i++)
         {
             var (backend, server, inter) = asked[i];
-            Child(AgentActor.Props(backend.Name, server, _services, StartOf(i, asked.Count, inter)), backend.Name, $".agent-{server.Name}");
+            // Names of backends have no dots.
+            _children.Start(AgentActor.Props(backend.Name, server, _services, StartOf(i, asked.Count, inter)), $"{backend.Name}.agent-{server.Name}", backend.Name);
         }
     }
 
-    private void Replace(HealthMessages.ReplaceBackends order)
+    private void End(ReloadMessages.EndBackends order)
     {
-        var changed = order.Next.ChangedBackends!;
-        _settings = order.Next;
-        _roster.Replace(order.Next, changed);
-        _changed.UnionWith(changed);
-        foreach (var (child, backend) in _backends.Where(each => changed.Contains(each.Value)))
-        {
-            _backends.Remove(child);
+        foreach (var backend in order.Backends)
             _checks.Remove(backend);
-            _ending.Add(child);
-            Context.Stop(child);
-        }
-
-        BeginAnew();
+        _children.End(order.Backends);
     }
 
-    private void Ended(Terminated ended)
+    private void Replace(ReloadMessages.BackendsReplaced replaced)
     {
-        if (!_ending.Remove(ended.ActorRef))
-            ChildSupervision.Escalate(ended);
-        BeginAnew();
-    }
-
-    // The new ones have the names of the old ones.
-    private void BeginAnew()
-    {
-        if (_ending.Count > 0)
-            return;
-        Begin([.. _settings.Backends.Where(backend => _changed.Contains(backend.Name))]);
-        _changed.Clear();
+        _settings = replaced.Next;
+        _roster.Replace(replaced.Next, replaced.Changed);
+        Begin([.. replaced.Fresh]);
     }
 
     /// <summary>How the i-th of so many checks begins.</summary>
@@ -128,14 +109,6 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
         var longest = SpreadPerCheck * count > ShortestSpread ? SpreadPerCheck * count : ShortestSpread;
         var spread = inter < longest ? inter : longest;
         return new CheckStart(spread * i / count, (i + 1.0) / count, HealthCounter.Initial);
-    }
-
-    /// <param name="suffix">Of its name, behind that of its backend. Names of backends have no dots.</param>
-    private IActorRef Child(Props props, string backend, string suffix = "")
-    {
-        var child = Context.Watch(Context.ActorOf(props, ChildSupervision.PathElement(backend + suffix)));
-        _backends[child] = backend;
-        return child;
     }
 
     private void Checked(HealthMessages.ServerChecked verdict)
@@ -167,10 +140,6 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
                 return;
             CheckAll();
         }
-
-        // Who is about to begin anew would miss it; the next picture comes within a second.
-        if (_ending.Count > 0)
-            return;
 
         foreach (var (server, duty) in _roster.Changes(picture))
             _checks.GetValueOrDefault(server.Backend)?.Tell(new HealthCheckActor.DutyChanged(server.Server, duty));

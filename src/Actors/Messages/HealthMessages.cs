@@ -11,7 +11,7 @@ public static class HealthMessages
     /// <summary>What a check says has changed; also told now and then, with a fresh duration.</summary>
     /// <param name="Since">When the state last changed, by this node's clock; for display only.</param>
     public sealed record ServerChecked(
-        string Backend, string Server, HealthState State, ProbeResult Last, DateTimeOffset Since) : INodeMessage
+        string Backend, string Server, HealthState State, ProbeResult Last, DateTimeOffset Since) : IBackendMessage
     {
         /// <summary>How many probes of this node failed while the server was up.</summary>
         public long Failed { get; init; }
@@ -21,18 +21,15 @@ public static class HealthMessages
     }
 
     /// <summary>Traffic to a server fails: so many errors in a row reached the limit of its check.</summary>
-    public sealed record TrafficErrors(string Backend, string Server, long Count) : INodeMessage;
-
-    /// <summary>A reload has changed some backends and nothing else: their checks begin anew.</summary>
-    public sealed record ReplaceBackends(ServiceSettings Next) : INodeMessage;
+    public sealed record TrafficErrors(string Backend, string Server, long Count) : IBackendMessage;
 
     /// <summary>What a server's agent wants has changed.</summary>
-    public sealed record AgentSaid(string Backend, string Server, AgentState State) : INodeMessage;
+    public sealed record AgentSaid(string Backend, string Server, AgentState State) : IBackendMessage;
 
     /// <summary>A backend's table of verdicts; told upwards when a row changed.</summary>
     /// <param name="Failed">No server is usable, and none is still to have its first verdict: a node that has just started is not ill.</param>
     public sealed record BackendChanged(
-        string Backend, bool Failed, ImmutableArray<BackendServer> Servers) : INodeMessage
+        string Backend, bool Failed, ImmutableArray<BackendServer> Servers) : IBackendMessage
     {
         /// <summary>Of the backend as a whole, which is down while no server takes new sessions; null: nobody has judged it yet.</summary>
         public ServerHistory? History { get; init; }

@@ -57,7 +57,7 @@ public static class TrafficMessages
     public sealed record AllCountersRead(DataPlaneCounters Counters) : INodeMessage;
 
     /// <summary>What a connection handler makes of its readings; told upwards after each.</summary>
-    public sealed record BackendTraffic(string Backend, ImmutableArray<ServerTraffic> Servers) : INodeMessage;
+    public sealed record BackendTraffic(string Backend, ImmutableArray<ServerTraffic> Servers) : IBackendMessage;
 
     /// <summary>Sessions of one server through this node.</summary>
     /// <param name="Sessions">Open now.</param>

@@ -24,16 +24,17 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private const int ReadingsPerRepeat = 10;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ServiceSettings _settings;
     private readonly NodeServices _services;
     private readonly NodeTimings _timings;
     private readonly Dictionary<string, IActorRef> _backends = [];
     private readonly Dictionary<string, IActorRef> _handlers = [];
-    private readonly List<IActorRef> _listeners = [];
+    private readonly Dictionary<string, IActorRef> _listeners = [];
+    private readonly BackendChildren _children = new(Context);
     private readonly List<FrontendSettings> _waiting = [];
     private readonly Dictionary<string, string?> _results = [];
     private readonly ShortageNews _shortages;
     private readonly Dictionary<string, ImmutableArray<ServerCounters>> _read = [];
+    private ServiceSettings _settings;
     private IActorRef? _drainAsker;
     private int _drainPending;
     private long _killed;
@@ -62,7 +63,9 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<AdminMessages.GetSessions>(List);
         Receive<AdminMessages.KillSessions>(Kill);
         Receive<AdminMessages.ForgetMost>(_ => ForgetMost());
-        Receive<Terminated>(ChildSupervision.Escalate);
+        Receive<ReloadMessages.EndBackends>(End);
+        Receive<ReloadMessages.BackendsReplaced>(Replace);
+        Receive<Terminated>(_children.Ended);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -77,35 +80,70 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         // Before anybody can connect.
         _services.DataPlane.Guard.Use(_settings.Clients);
         _services.DataPlane.Guard.Keep(_settings.Frontends.Select(frontend => frontend.Name));
+        Begin(_settings.Backends);
+    }
+
+    /// <summary>Starts the actors of these backends, and the listeners that are missing.</summary>
+    private void Begin(IEnumerable<BackendSettings> backends)
+    {
         var before = _services.DataPlane.Read();
         var known = before.Backends.Select(backend => backend.Backend).ToHashSet();
-        foreach (var backend in _settings.Backends)
+        var begun = new HashSet<string>();
+        foreach (var backend in backends)
         {
-            var name = ChildSupervision.PathElement(backend.Name);
-            _backends[backend.Name] = Context.Watch(Context.ActorOf(
-                BackendActor.Props(backend, _settings.Node, _services, isNew: !known.Contains(backend.Name)), $"backend-{name}"));
-            _handlers[backend.Name] = Context.Watch(Context.ActorOf(
-                ConnectionHandlerActor.Props(backend, _services.DataPlane, _services.Time), $"connections-{name}"));
+            var name = backend.Name;
+            begun.Add(name);
+            _backends[name] = _children.Start(BackendActor.Props(backend, _settings.Node, _services, isNew: !known.Contains(name)), $"backend-{name}", name);
+            _handlers[name] = _children.Start(ConnectionHandlerActor.Props(backend, _services.DataPlane, _services.Time), $"connections-{name}", name);
         }
 
         // A frontend that is open keeps its former backend until the new one has been looked at: nobody is refused meanwhile.
         var open = before.Frontends.Select(frontend => frontend.Frontend).ToHashSet();
-        foreach (var frontend in _settings.Frontends)
+        foreach (var frontend in _settings.Frontends.Where(frontend => !_listeners.ContainsKey(frontend.Name) && !_waiting.Exists(each => each.Name == frontend.Name)))
         {
-            if (open.Contains(frontend.Name) && frontend.Backend.Length > 0)
+            _results.Remove(frontend.Name);
+            if (open.Contains(frontend.Name) && begun.Contains(frontend.Backend))
                 _waiting.Add(frontend);
             else
                 Listen(frontend);
         }
 
         TellIfListening();
+        _readings = 0;
         Timers.StartSingleTimer(nameof(WaitedForVerdicts), WaitedForVerdicts.Instance, _timings.FirstVerdictsTimeout);
         Timers.StartPeriodicTimer(nameof(ReadCounters), ReadCounters.Instance, TimeSpan.Zero, _timings.CountersInterval);
     }
 
-    private void Listen(FrontendSettings frontend) => _listeners.Add(Context.Watch(Context.ActorOf(
+    private void End(ReloadMessages.EndBackends order)
+    {
+        foreach (var backend in order.Backends)
+        {
+            _backends.Remove(backend);
+            _handlers.Remove(backend);
+            _read.Remove(backend);
+        }
+
+        // Who could not listen is asked anew: the answer to a reload says what is not in force.
+        var ending = new List<IActorRef>();
+        foreach (var frontend in _settings.Frontends.Where(each => order.Backends.Contains(each.Backend) || _results.GetValueOrDefault(each.Name) is not null))
+        {
+            if (_listeners.Remove(frontend.Name, out var listener))
+                ending.Add(listener);
+        }
+
+        _children.End(order.Backends, ending);
+    }
+
+    private void Replace(ReloadMessages.BackendsReplaced replaced)
+    {
+        _settings = replaced.Next;
+        Begin(replaced.Fresh);
+    }
+
+    private void Listen(FrontendSettings frontend) => _listeners[frontend.Name] = _children.Start(
         ListenerActor.Props(frontend, _services.DataPlane, _services.Overrides.Last.StateOf("", frontend.Name) != AdminState.Ready),
-        $"listener-{ChildSupervision.PathElement(frontend.Name)}")));
+        $"listener-{frontend.Name}",
+        frontend.Backend);
 
     private void BackendChanged(HealthMessages.BackendChanged changed)
     {
@@ -131,12 +169,12 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         var server = new ServerName(said.Backend, said.Server);
         foreach (var backend in _settings.Backends.Where(each => each.Name == said.Backend || each.Servers.Any(tracker => tracker.Health.Track.Contains(server))))
-            _backends[backend.Name].Tell(said);
+            _backends.GetValueOrDefault(backend.Name)?.Tell(said);
     }
 
     private void SetOverrides(OverrideTable overrides)
     {
-        foreach (var child in _backends.Values.Concat(_listeners))
+        foreach (var child in _backends.Values.Concat(_listeners.Values))
             child.Tell(overrides);
     }
 
@@ -155,7 +193,8 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private void StopAccepting(TrafficMessages.StopAccepting stop)
     {
         ListenAnyway();
-        _listeners.ForEach(listener => listener.Tell(stop));
+        foreach (var listener in _listeners.Values)
+            listener.Tell(stop);
     }
 
     private void Read()

@@ -23,7 +23,6 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private static readonly TimeSpan DropReportInterval = TimeSpan.FromMinutes(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ServiceSettings _settings;
     private readonly NodeServices _services;
     private readonly NodeTimings _timings;
     private readonly ImmutableDictionary<string, ImmutableArray<string>> _derived;
@@ -33,6 +32,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private readonly Succession _succession = new();
     private readonly VipStates _states;
     private readonly HashSet<string> _offered = [];     // at a graceful stop
+    private ServiceSettings _settings;
     private ImmutableSortedDictionary<string, long> _dropped;
     private IActorRef _handover = ActorRefs.Nobody;
     private IActorRef _spread = ActorRefs.Nobody;       // nobody: there are no such VIPs
@@ -69,6 +69,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         Receive<HandoverMessages.KeptConnectionsEnded>(ended => Context.Parent.Tell(ended));
         Receive<SpreadMessages.SeatsChanged>(Context.Parent.Tell);
         Receive<SpreadMessages.SlotsDealt>(Context.Parent.Tell);
+        Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
         Receive<ReportDrops>(_ => LogDrops());
         Receive<Terminated>(ChildSupervision.Escalate);
     }

@@ -200,13 +200,20 @@ public sealed class HealthCheckActorTests : ActorTest
         await UntilAsync(() => starts.All.Count == 4);
 
         var more = other with { Servers = other.Servers.Add(new ServerSettings("s3", "127.0.0.1", 8083, 100, false)) };
-        health.Tell(new HealthMessages.ReplaceBackends(settings with { Revision = 2, Backends = [Samples.Backend, more], ChangedBackends = ["other"] }));
+        Reload(Samples.Backend, more);
         await UntilAsync(() => starts.All.Count == 4 + 3);
         Assert.Equal(2, starts.Ended);
 
-        health.Tell(new HealthMessages.ReplaceBackends(settings with { Revision = 3, Backends = [Samples.Backend], ChangedBackends = ["other"] }));
+        Reload(Samples.Backend);
         await UntilAsync(() => starts.Ended == 2 + 3);
         Assert.Equal(4 + 3, starts.All.Count);
+
+        void Reload(params BackendSettings[] backends)
+        {
+            health.Tell(new ReloadMessages.EndBackends(["other"]));
+            Expect<ReloadMessages.BackendsEnded>();
+            health.Tell(new ReloadMessages.BackendsReplaced(settings with { Backends = [.. backends] }, ["other"]));
+        }
     }
 
     [Fact]

@@ -1,0 +1,145 @@
+using Akka.Actor;
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Cluster.Tests;
+
+/// <summary>A reload that changes some backends and nothing else: the actors of the others, and of the addresses, go on.</summary>
+public sealed class BackendReloadTests
+{
+    private static readonly BackendSettings Other = Samples.Backend with { Name = "other", Servers = [new ServerSettings("o1", "127.0.0.1", 9001, 100, false)] };
+
+    [Fact]
+    public async Task Only_the_actors_of_the_changed_backend_begin_anew()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(1);
+        var node = cluster["h1"];
+        await ReloadAsync(node, 2, "other", Samples.Backend, Other);
+        string[] paths =
+        [
+            "vips/vip-v1", "gossip", "planner", "health/other", "traffic/backend-other", "traffic/connections-other",
+            "health/app", "traffic/backend-app", "traffic/connections-app", "traffic/listener-www",
+        ];
+        async Task<string[]> ReplacedByAsync(Func<Task> reload)
+        {
+            Task<IActorRef[]> ActorsAsync() => Task.WhenAll(paths.Select(path => FindAsync(node, path)));
+            var before = await ActorsAsync();
+            await reload();
+            var after = await ActorsAsync();
+            return [.. paths.Where((_, i) => !before[i].Equals(after[i]))];
+        }
+
+        Assert.Equal(paths[3..6], await ReplacedByAsync(() => ReloadAsync(node, 3, "other", Samples.Backend, Other)));
+        Assert.Equal(paths[6..], await ReplacedByAsync(() => ReloadAsync(node, 4, "app", Samples.Backend, Other)));
+        // It says what has changed since a revision that this node never had.
+        Assert.Equal(paths, await ReplacedByAsync(() => ReloadAsync(node, 6, "app", Samples.Backend, Other)));
+    }
+
+    [Fact]
+    public async Task Tables_of_all_nodes_have_the_new_revision_and_its_servers()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(2);
+        var owners = (await cluster.AgreedVipsAsync()).Rows.Select(row => row.Owner);
+        var node = cluster["h1"];
+
+        await ReloadAsync(node, 2, "other", Samples.Backend, Other);
+
+        await TestCluster.UntilAsync(async () => await ServersAsync(node) == "s1 up, s2 up, o1 up", "h1 shows the old servers and the new one");
+        await TestCluster.UntilAsync(
+            async () => (await cluster["h2"].AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows.Select(row => row.Revision).SequenceEqual([2, 1]),
+            "h2 shows the revision of h1");
+        Assert.Equal(owners, (await cluster.AgreedVipsAsync()).Rows.Select(row => row.Owner));
+    }
+
+    [Fact]
+    public async Task Backend_that_comes_back_is_unknown_until_it_is_checked()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(2);
+        var node = cluster["h1"];
+        foreach (var each in cluster.Living)
+            await ReloadAsync(each, 2, "other", Samples.Backend, Other);
+        await TestCluster.UntilAsync(async () => await VerdictsAsync(node) == "h1 up, h2 up", "both have judged o1");
+
+        foreach (var each in cluster.Living)
+            await ReloadAsync(each, 3, "other", Samples.Backend);
+        Assert.DoesNotContain("o1", await ServersAsync(node), StringComparison.Ordinal);
+        // Behind this report of h2 nothing about that backend is on its way.
+        await TestCluster.UntilAsync(
+            async () => (await node.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows.All(row => row.Revision == 3), "h1 has heard of the reload of h2");
+        await ReloadAsync(node, 4, "other", Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
+
+        await TestCluster.UntilAsync(async () => await VerdictsAsync(node) == "h1 starting", "no verdict of before counts");
+    }
+
+    [Fact]
+    public async Task Unchanged_backend_goes_on_to_follow_checks_and_operators()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(1);
+        var node = cluster["h1"];
+
+        var order = node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Maint, null));
+        await ReloadAsync(node, 2, "other", Samples.Backend, Other);
+        Assert.True((await order).Accepted);
+        await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "s1 gets nothing");
+
+        node.Probes.Set("s2", ProbeCode.L4CON);
+        await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers.IsEmpty, "s2 gets nothing");
+    }
+
+    [Fact]
+    public async Task Answer_names_a_frontend_that_still_cannot_listen()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(1);
+        var node = cluster["h1"];
+        node.DataPlane.Refusal = new ListenException("the port is taken", 98);
+        Assert.Equal("the port is taken", await ReloadAsync(node, 2, "app", Samples.Backend));
+
+        Assert.Equal("the port is taken", await ReloadAsync(node, 3, "other", Samples.Backend, Other));
+
+        node.DataPlane.Refusal = null;
+        Assert.Null(await ReloadAsync(node, 4, "other", Samples.Backend));
+    }
+
+    [Fact]
+    public async Task Stop_that_comes_meanwhile_drains_the_changed_backend()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(1);
+        var node = cluster["h1"];
+        node.DataPlane.Servers = [new ServerCounters("app", "s1", 3, 3, 0, 0, 0)];
+
+        var reloaded = ReloadAsync(node, 2, "app", Samples.Backend);
+        var stopped = await node.AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TimeSpan.FromSeconds(3)));
+
+        Assert.Equal(new GuardianMessages.StoppedGracefully(cluster.Vips.Length, 3), stopped);
+        Assert.Null(await reloaded);
+    }
+
+    /// <returns>What is not in force.</returns>
+    private static async Task<string?> ReloadAsync(TestNode node, int revision, string changed, params BackendSettings[] backends) =>
+        (await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(
+            Samples.Settings(node.Name, Samples.Vips(6)) with { Revision = revision, Backends = [.. backends], ChangedBackends = [changed] }))).Failure;
+
+    /// <summary>The answer to a reload waits for the listeners only.</summary>
+    private static async Task<IActorRef> FindAsync(TestNode node, string path)
+    {
+        IActorRef? found = null;
+        await TestCluster.UntilAsync(
+            async () => (found = (await node.System.ActorSelection($"/user/ha/{path}").Ask<ActorIdentity>(new Identify(path), TestCluster.Patience)).Subject) is not null, $"there is {path}");
+        return found!;
+    }
+
+    private static async Task<string> ServersAsync(TestNode node) =>
+        string.Join(", ", (await node.AskAsync<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows.Select(row => $"{row.Server} {row.State}"));
+
+    private static async Task<string> VerdictsAsync(TestNode node) => string.Join(
+        ", ", (await node.AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance)).Rows.Where(row => row.Backend == Other.Name).Select(row => $"{row.Node} {row.State}"));
+}
