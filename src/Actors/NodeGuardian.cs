@@ -311,7 +311,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
     {
         Abandon(_settings.Current, next);
         _services.Tracks.Use(next.Tracks);
-        _services.Verdicts.Keep(next);
+        _services.Verdicts.Keep(next, changed);
         _settings.Current = next;
         if (changed is null)
             GrowLarge();

@@ -16,13 +16,13 @@ internal sealed class ServerNotes<T>
     /// <summary>Null: nothing is known of the server.</summary>
     public T? Recall(string backend, string server) => _notes.TryGetValue(new ServerName(backend, server), out var known) ? known.Note : null;
 
-    /// <summary>Forgets all but these, and what was known of one that stood at another address.</summary>
-    public void Keep(IEnumerable<(BackendSettings Backend, ServerSettings Server)> servers)
+    /// <summary>Of some backends, forgets all servers but these, and what was known of one that stood at another address.</summary>
+    public void Keep(Func<string, bool> backends, IEnumerable<(BackendSettings Backend, ServerSettings Server)> servers)
     {
         var kept = servers.ToDictionary(each => new ServerName(each.Backend.Name, each.Server.Name), each => each.Server);
         foreach (var (server, known) in _notes)
         {
-            if (!kept.TryGetValue(server, out var now) || (now.Host, now.Port) != (known.Host, known.Port))
+            if (backends(server.Backend) && (!kept.TryGetValue(server, out var now) || (now.Host, now.Port) != (known.Host, known.Port)))
                 _notes.TryRemove(server, out _);
         }
     }

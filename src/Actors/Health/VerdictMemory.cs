@@ -39,13 +39,15 @@ public sealed class VerdictMemory
     /// Forgets what other settings make void: servers that are gone, stand elsewhere, or are no longer checked or asked. Should one come back with a
     /// later revision, what was known of it may be days old.
     /// </summary>
-    public void Keep(ServiceSettings settings)
+    /// <param name="changed">The only backends that differ; null: any may.</param>
+    public void Keep(ServiceSettings settings, IReadOnlySet<string>? changed)
     {
-        var all = (from backend in settings.Backends from server in backend.Servers select (Backend: backend, Server: server)).ToList();
-        _verdicts.Keep(all.Where(each => each.Backend.IsChecked(each.Server)));
-        Agents.Keep(all.Where(each => each.Server.Health.Agent is not null));
-        Pasts.Keep(all);
-        Times.Keep(all);
+        bool MayDiffer(string backend) => changed?.Contains(backend) != false;
+        var all = (from backend in settings.Backends where MayDiffer(backend.Name) from server in backend.Servers select (Backend: backend, Server: server)).ToList();
+        _verdicts.Keep(MayDiffer, all.Where(each => each.Backend.IsChecked(each.Server)));
+        Agents.Keep(MayDiffer, all.Where(each => each.Server.Health.Agent is not null));
+        Pasts.Keep(MayDiffer, all);
+        Times.Keep(MayDiffer, all);
         foreach (var gone in Backends.Keys.Except(settings.Backends.Select(backend => backend.Name)))
             Backends.TryRemove(gone, out _);
     }
