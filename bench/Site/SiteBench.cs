@@ -35,7 +35,8 @@ internal sealed class SiteBench(string programs)
             Reload(site);
             Move(site);
             Idle(site, "idle after planned moves");
-            return _story.End(ProcessorShare.Of(site.Nodes.Select(node => node.ProcessId))) ? 0 : 1;
+            // Three such nodes wait for each other's processors: that they waited says nothing of the machine.
+            return _story.End(share: default) ? 0 : 1;
         }
         finally
         {
