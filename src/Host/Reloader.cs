@@ -77,7 +77,7 @@ internal sealed class Reloader
         var read = _source.Read(new HaConfigReader(interfaces, Environment.MachineName), revision);
         if (read.Settings is not { } next)
             return Refused(read.Errors.Select(error => error.ToString()));
-        var changes = ConfigChanges.Between(_written, read.Written);
+        var changes = ConfigChanges.Between(_written, read.Written).WithOrders(_current.Services, next.Services);
         if (changes.None)
             return new CommandResult(true, $"{_source.Name} says what is in force already (revision {_current.Services.Revision}); nothing was changed");
         var obstacles = ReloadCheck.Obstacles(_current, next, changes, interfaces, Privileges.OfThisProcess()).ToArray();
@@ -86,8 +86,7 @@ internal sealed class Reloader
         if (_apply is not { } apply)
             return Refused(["this node is between two memberships of its cluster; try again in a moment"]);
 
-        var isTracked = _current.Services.Backends.Concat(next.Services.Backends).Any(backend => backend.Servers.Any(server => !server.Health.Track.IsEmpty));
-        next = next with { Services = next.Services with { ChangedBackends = isTracked ? null : changes.BackendsOnly } };
+        next = next with { Services = next.Services with { ChangedBackends = ChangedBackends(next.Services, changes) } };
         var failure = await apply(next.Services);
         // Only a restart changes it, also where a key has appeared beside the file: the other nodes would not understand this one.
         _current = next with { Cluster = _current.Cluster };
@@ -95,6 +94,12 @@ internal sealed class Reloader
         var changed = $"revision {revision} is in force; changed: {string.Join(", ", changes.Paths)}";
         return failure is null ? new CommandResult(true, changed) : new CommandResult(false, $"{changed}; but {failure}");
     }
+
+    private ImmutableHashSet<string>? ChangedBackends(ServiceSettings next, ConfigChanges changes) =>
+        _current.Services.Backends.Concat(next.Backends).Any(backend => backend.Servers.Any(server => !server.Health.Track.IsEmpty))
+            ? null
+            // Their programs run after each reload.
+            : changes.BackendsOnly?.Union(next.Backends.Where(backend => backend.Notify.First).Select(backend => backend.Name));
 
     private static CommandResult Refused(IEnumerable<string> reasons) =>
         new(false, "nothing was changed:\n" + string.Join('\n', reasons));

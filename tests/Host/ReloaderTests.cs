@@ -40,6 +40,37 @@ public sealed class ReloaderTests : IDisposable
         Assert.Equal(70, _reloader.Current.Services.Backends[0].Servers[0].Weight);
     }
 
+    [Theory]
+    [InlineData("ha.backends.b.servers", "address = \"127.0.0.1:1\"", true)]
+    [InlineData("ha.frontends.www.limits", "over = \"src conn-cur 5\", then = reject", false)]
+    public async Task Another_order_of_entries_is_a_change(string path, string entry, bool isOfBackends)
+    {
+        Task<CommandResult> ReloadAsync(params string[] names)
+        {
+            Write($"{path} {{ {string.Join(", ", names.Select(name => $"{name} {{ {entry} }}"))} }}");
+            return _reloader.ReloadAsync();
+        }
+
+        await ReloadAsync("x", "z");
+        Assert.DoesNotContain($"{path},", (await ReloadAsync("x", "y", "z")).Text, StringComparison.Ordinal);
+
+        Assert.Equal(new CommandResult(true, $"revision 4 is in force; changed: {path}"), await ReloadAsync("y", "x", "z"));
+        Assert.Equal(isOfBackends ? ["b"] : null, _applied[^1].ChangedBackends);
+    }
+
+    [Fact]
+    public async Task Backend_that_notifies_after_each_reload_counts_as_changed()
+    {
+        const string more = "ha.backends.b { notify-first = true, check { }, servers.x.address = \"127.0.0.1:1\" }\n";
+        Write(more);
+        await _reloader.ReloadAsync();
+
+        Write($"{more}ha.backends.app.servers.s1.weight = 60");
+        await _reloader.ReloadAsync();
+
+        Assert.Equal(["app", "b"], _applied[^1].ChangedBackends!.Order());
+    }
+
     [Fact]
     public async Task Unchanged_file_changes_nothing()
     {

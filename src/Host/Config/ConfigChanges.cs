@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
@@ -33,6 +34,18 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
                 .Order(StringComparer.Ordinal),
         ]);
     }
+
+    /// <summary>These, and the blocks whose entries stand in another order where that has a meaning.</summary>
+    public ConfigChanges WithOrders(ServiceSettings before, ServiceSettings after)
+    {
+        var reordered = Orders(before).Join(Orders(after), old => old.Path, fresh => fresh.Path, (old, fresh) => (old.Path, Old: old.Names, Fresh: fresh.Names))
+            .Where(block => !block.Old.SequenceEqual(block.Fresh) && !block.Old.Intersect(block.Fresh).SequenceEqual(block.Fresh.Intersect(block.Old)));
+        return new ConfigChanges([.. Paths.Union(reordered.Select(block => block.Path)).Order(StringComparer.Ordinal)]);
+    }
+
+    private static IEnumerable<(string Path, IEnumerable<string> Names)> Orders(ServiceSettings settings) =>
+        settings.Backends.Select(backend => ($"{Backends}{backend.Name}.servers", backend.Servers.Select(server => server.Name)))
+            .Concat(settings.Frontends.Select(frontend => ($"ha.frontends.{frontend.Name}.limits", frontend.Limits.Select(limit => limit.Name))));
 
     private static Dictionary<string, string> Values(IEnumerable<WrittenValue> values) =>
         values.ToDictionary(value => value.Path, value => value.Value);

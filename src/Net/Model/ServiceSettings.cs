@@ -25,7 +25,7 @@ public sealed record ServiceSettings(
 
     /// <summary>
     /// The backends that differ from the revision before, those that are gone included, if nothing else does and no server tracks another; null: anything may
-    /// differ.
+    /// differ. Those with <c>notify-first</c> count as changed.
     /// </summary>
     public ImmutableHashSet<string>? ChangedBackends { get; init; }
 
