@@ -69,12 +69,47 @@ public sealed class BackendReloadTests
         foreach (var each in cluster.Living)
             await ReloadAsync(each, 3, "other", Samples.Backend);
         Assert.DoesNotContain("o1", await ServersAsync(node), StringComparison.Ordinal);
-        // Behind this report of h2 nothing about that backend is on its way.
-        await TestCluster.UntilAsync(
-            async () => (await node.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows.All(row => row.Revision == 3), "h1 has heard of the reload of h2");
         await ReloadAsync(node, 4, "other", Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
 
         await TestCluster.UntilAsync(async () => await VerdictsAsync(node) == "h1 starting", "no verdict of before counts");
+    }
+
+    [Theory]
+    [InlineData("other")]
+    [InlineData(null)]
+    public async Task Node_takes_back_its_verdicts_on_a_backend_that_is_gone(string? changed)
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(2);
+        await ReloadAsync(cluster["h2"], 2, "other", Samples.Backend, Other);
+        await ReloadAsync(cluster["h1"], 2, "other", Samples.Backend, Other);
+        await TestCluster.UntilAsync(async () => await VerdictsAsync(cluster["h1"]) == "h1 up, h2 up", "both have judged o1");
+
+        await ReloadAsync(cluster["h2"], 3, changed, Samples.Backend);
+
+        await TestCluster.UntilAsync(async () => await VerdictsAsync(cluster["h1"]) == "h1 up", "h1 relies on no word of h2");
+    }
+
+    /// <summary>Reminders, one backend in three reports, would take longer than this test waits.</summary>
+    [Theory]
+    [InlineData("b0")]
+    [InlineData(null)]
+    public async Task Node_has_the_verdicts_of_its_peers_after_a_reload(string? changed)
+    {
+        BackendSettings[] many = [Samples.Backend, .. Enumerable.Range(0, 120).Select(i => Other with { Name = $"b{i}", Check = Samples.Check with { Inter = TimeSpan.FromHours(1) } })];
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(2);
+        var node = cluster["h1"];
+        Task HasAllAsync() => TestCluster.UntilAsync(
+            async () => (await node.AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance)).Rows.Count(row => row is { Node: "h2", Server: "o1", State: "up" }) == 120,
+            "h1 has all verdicts of h2");
+        await ReloadAsync(node, 2, null, many);
+        await ReloadAsync(cluster["h2"], 2, null, many);
+        await HasAllAsync();
+
+        await ReloadAsync(node, 3, changed, many);
+
+        await HasAllAsync();
     }
 
     [Fact]
@@ -99,9 +134,15 @@ public sealed class BackendReloadTests
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
+        await node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Drain));
+        await TestCluster.UntilAsync(() => node.DataPlane.Frontends.IsEmpty, "www is closed");
         node.DataPlane.Refusal = new ListenException("the port is taken", 98);
-        Assert.Equal("the port is taken", await ReloadAsync(node, 2, "app", Samples.Backend));
+        await node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Ready));
+        await TestCluster.UntilAsync(
+            async () => (await node.AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(2000, "", 0))).Rows.Any(row => row.Text.Contains("the port is taken", StringComparison.Ordinal)),
+            "www cannot listen");
 
+        Assert.Equal("the port is taken", await ReloadAsync(node, 2, "other", Samples.Backend, Other));
         Assert.Equal("the port is taken", await ReloadAsync(node, 3, "other", Samples.Backend, Other));
 
         node.DataPlane.Refusal = null;
@@ -123,10 +164,11 @@ public sealed class BackendReloadTests
         Assert.Null(await reloaded);
     }
 
+    /// <param name="changed">Null: anything may have.</param>
     /// <returns>What is not in force.</returns>
-    private static async Task<string?> ReloadAsync(TestNode node, int revision, string changed, params BackendSettings[] backends) =>
+    private static async Task<string?> ReloadAsync(TestNode node, int revision, string? changed, params BackendSettings[] backends) =>
         (await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(
-            Samples.Settings(node.Name, Samples.Vips(6)) with { Revision = revision, Backends = [.. backends], ChangedBackends = [changed] }))).Failure;
+            Samples.Settings(node.Name, Samples.Vips(6)) with { Revision = revision, Backends = [.. backends], ChangedBackends = changed is null ? null : [changed] }))).Failure;
 
     /// <summary>The answer to a reload waits for the listeners only.</summary>
     private static async Task<IActorRef> FindAsync(TestNode node, string path)

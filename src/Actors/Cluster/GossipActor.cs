@@ -24,6 +24,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private LocalFacts _facts;
     private ClusterPicture _picture;
     private readonly NewsFilter<HealthMessages.BackendChanged> _verdicts = new(backend => backend.Backend, (before, now) => now.SaysAs(before));
+    private readonly Dictionary<string, IActorRef> _speakers = [];      // whom each node's last report came from
     private ClusterPicture? _shown;
     private int _quietRounds;
     private long _version;
@@ -63,6 +64,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
+        GoBy(_facts.Settings);
         Report();
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.ReportInterval);
     }
@@ -76,7 +78,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
             var isNew = !known.TryGetValue(node.Name, out var before) || !before.IsUp || before.Incarnation != node.Incarnation;
             // A node that just became a member waits for this before it acts; one that was out of reach has missed what was said meanwhile.
             if (isNew || (node.Reachable && !before!.Reachable))
-                SendTo(node.Address);
+                SendAll(Context.OnNode(node.Address));
             if (isNew && wasIn)
                 _log.Info("{0} has joined the cluster from {1}", node.Name, node.Endpoint);
         }
@@ -99,6 +101,11 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
             Merge(merged);
         else
             _picture = merged;
+
+        // An actor that has begun anew, as by a reload, has heard no verdict. A node that has is told when it joins.
+        if (before?.Incarnation == report.Incarnation && _speakers.GetValueOrDefault(report.Node)?.Equals(Sender) == false)
+            SendAll(Sender);
+        _speakers[report.Node] = Sender;
 
         if (report.Absent is { } absent)
             Remember(_picture.Absent.With(absent));
@@ -188,13 +195,20 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     private void BackendsReplaced(ReloadMessages.BackendsReplaced replaced)
     {
-        // Words on a new backend go too: they may be from before a reload that took one of its name away.
-        var lasting = replaced.Next.Backends.Select(backend => backend.Name).Intersect(_facts.Settings.Backends.Select(backend => backend.Name)).ToHashSet();
-        var gone = _facts.Backends.Keys.Except(lasting).ToList();
-        _facts = _facts with { Settings = replaced.Next, Backends = _facts.Backends.RemoveRange(gone) };
-        _picture = _picture with { Health = _picture.Health.Only(lasting) };
-        gone.ForEach(_verdicts.Forget);
+        GoBy(replaced.Next);
         Report();
+    }
+
+    /// <summary>Takes back the verdicts on backends that are gone: peers that still have one would rely on them for ever.</summary>
+    private void GoBy(Net.Model.ServiceSettings settings)
+    {
+        var backends = settings.Backends.Select(backend => backend.Name).ToImmutableHashSet();
+        var told = _facts.Backends.Keys.Where(backend => !backends.Contains(backend)).ToList();
+        told.ForEach(_verdicts.Forget);
+        var gone = _services.Memory.Backends.Except(backends).Select(backend => KeyValuePair.Create(backend, new HealthMessages.BackendChanged(backend, false, [])));
+        _facts = _facts with { Settings = settings, Backends = _facts.Backends.RemoveRange(told).SetItems(gone) };
+        _picture = _picture with { Health = _picture.Health.Only(backends) };
+        _services.Memory.Backends = backends;
     }
 
     private void Learn(LocalFacts facts)
@@ -216,6 +230,8 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
             .Select(heard => heard.Key)
             .ToImmutableHashSet();
         _picture = _picture.WithStale(stale);
+        foreach (var node in _speakers.Keys.Where(node => !_picture.Reports.ContainsKey(node)))
+            _speakers.Remove(node);
         Report();
     }
 
@@ -247,17 +263,17 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         };
     }
 
-    private void SendTo(Address peer)
+    private void SendAll(ICanTell peer)
     {
         var report = OwnReport();
-        Send(Context.OnNode(peer), report, _facts.Backends.Values.SelectMany(backend => _facts.HealthReports(backend, _incarnation, report.Version)));
+        Send(peer, report, _facts.Backends.Values.SelectMany(backend => _facts.HealthReports(backend, _incarnation, report.Version)));
     }
 
-    private static void Send(ActorSelection peer, ClusterMessages.NodeReport report, IEnumerable<ClusterMessages.HealthReport> health)
+    private void Send(ICanTell peer, ClusterMessages.NodeReport report, IEnumerable<ClusterMessages.HealthReport> health)
     {
-        peer.Tell(report);
+        peer.Tell(report, Self);
         foreach (var each in health)
-            peer.Tell(each);
+            peer.Tell(each, Self);
     }
 
     private void Merge(ClusterPicture merged)

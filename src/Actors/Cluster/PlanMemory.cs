@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
@@ -8,6 +10,7 @@ public sealed class PlanMemory
 {
     private volatile Plan _last = Plan.None;
     private volatile AbsenceTable _absent = AbsenceTable.Empty;
+    private volatile ImmutableHashSet<string> _backends = [];
 
     /// <summary>The plan; <see cref="Plan.None"/>: none yet in this process.</summary>
     public Plan Last
@@ -21,5 +24,12 @@ public sealed class PlanMemory
     {
         get => _absent;
         set => _absent = value;
+    }
+
+    /// <summary>The backends that peers may have verdicts on from this process.</summary>
+    public ImmutableHashSet<string> Backends
+    {
+        get => _backends;
+        set => _backends = value;
     }
 }

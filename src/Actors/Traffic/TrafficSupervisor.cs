@@ -32,6 +32,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly BackendChildren _children = new(Context);
     private readonly List<FrontendSettings> _waiting = [];
     private readonly Dictionary<string, string?> _results = [];
+    private readonly HashSet<string> _troubled = [];        // frontends whose present listeners have failed once
     private readonly ShortageNews _shortages;
     private readonly Dictionary<string, ImmutableArray<ServerCounters>> _read = [];
     private ServiceSettings _settings;
@@ -54,7 +55,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<WaitedForVerdicts>(_ => ListenAnyway());
         Receive<TrafficMessages.BackendTraffic>(traffic => Context.Parent.Tell(traffic));
         Receive<TrafficMessages.ListenerResult>(ListenerTried);
-        Receive<TrafficMessages.FrontendRemarked>(said => Context.Parent.Tell(said));
+        Receive<TrafficMessages.FrontendRemarked>(ListenerRemarked);
         Receive<EventMessages.Warned>(warned => Context.Parent.Tell(warned));
         Receive<TrafficMessages.StopAccepting>(StopAccepting);
         Receive<TrafficMessages.DrainSessions>(Drain);
@@ -102,6 +103,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         foreach (var frontend in _settings.Frontends.Where(frontend => !_listeners.ContainsKey(frontend.Name) && !_waiting.Exists(each => each.Name == frontend.Name)))
         {
             _results.Remove(frontend.Name);
+            _troubled.Remove(frontend.Name);
             if (open.Contains(frontend.Name) && begun.Contains(frontend.Backend))
                 _waiting.Add(frontend);
             else
@@ -125,7 +127,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
         // Who could not listen is asked anew: the answer to a reload says what is not in force.
         var ending = new List<IActorRef>();
-        foreach (var frontend in _settings.Frontends.Where(each => order.Backends.Contains(each.Backend) || _results.GetValueOrDefault(each.Name) is not null))
+        foreach (var frontend in _settings.Frontends.Where(each => order.Backends.Contains(each.Backend) || _troubled.Contains(each.Name)))
         {
             if (_listeners.Remove(frontend.Name, out var listener))
                 ending.Add(listener);
@@ -176,6 +178,12 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         foreach (var child in _backends.Values.Concat(_listeners.Values))
             child.Tell(overrides);
+    }
+
+    private void ListenerRemarked(TrafficMessages.FrontendRemarked said)
+    {
+        _troubled.Add(said.Frontend);
+        Context.Parent.Tell(said);
     }
 
     private void ListenerTried(TrafficMessages.ListenerResult result)
