@@ -1,5 +1,5 @@
-# Sourced by ./ha test: runs the test projects one after the other and counts what ran. Timing in namespaces suffers when
-# projects run side by side, and two cores are enough for one.
+# Sourced by ./ha test: runs the test projects and counts what ran. Actors and Cluster mostly wait, so they run beside the small
+# projects. Net and Lab have the machine to themselves: they keep two cores busy, or measure.
 tests_log=$artifacts/test-results
 if [ $# -eq 0 ]; then set -- Net Actors Host Embedded Engine Cluster Lab; fi
 for name in "$@"; do
@@ -17,13 +17,32 @@ publish lab lab
 
 rm -rf "$tests_log"
 mkdir -p "$tests_log"
+chosen=" $* "
+for name in "$@"; do
+    patiently "building the tests of $name" "$tests_log/build.log" dotnet build "tests/$name/HaActors.$name.Tests.csproj" -c Release -v quiet \
+        || { cat "$tests_log/build.log" >&2; die "building the tests of $name failed"; }
+done
+
+# run NAME...: those of the projects that were chosen, one after the other.
+run() {
+    local name
+    for name in "$@"; do
+        [[ $chosen == *" $name "* ]] || continue
+        say "testing $name"
+        dotnet test "tests/$name/HaActors.$name.Tests.csproj" -c Release --no-build --logger "trx;LogFileName=$name.trx" --results-directory "$tests_log" \
+            --blame-hang-timeout 15min --logger 'console;verbosity=minimal' </dev/null || touch "$tests_log/$name.failed"
+    done
+}
+run Net
+# A pipeline, so that Ctrl-C ends all three; what they print comes whole, when they are done.
+run Actors >"$tests_log/Actors.log" | run Cluster >"$tests_log/Cluster.log" | run Host Embedded Engine
+cat "$tests_log/Actors.log" "$tests_log/Cluster.log"
+run Lab
+
 failed_projects=()
 for name in "$@"; do
-    project=tests/$name/HaActors.$name.Tests.csproj
-    say "testing $name"
-    dotnet test "$project" -c Release --logger "trx;LogFileName=$name.trx" --results-directory "$tests_log" \
-        --blame-hang-timeout 15min --logger 'console;verbosity=minimal' </dev/null || failed_projects+=("$name")
-    [ -f "$tests_log/$name.trx" ] || { failed_projects+=("$name (did not run)"); continue; }
+    [ ! -f "$tests_log/$name.failed" ] || failed_projects+=("$name")
+    [ -f "$tests_log/$name.trx" ] || failed_projects+=("$name (did not run)")
 done
 
 # count OUTCOME: from the counters of every result file.
