@@ -102,10 +102,9 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         else
             _picture = merged;
 
-        // An actor that has begun anew, as by a reload, has heard no verdict. A node that has is told when it joins.
-        if (before?.Incarnation == report.Incarnation && _speakers.GetValueOrDefault(report.Node)?.Equals(Sender) == false)
-            SendAll(Sender);
-        _speakers[report.Node] = Sender;
+        // Not of a second machine with that name, whose reports would take turns with those of the member.
+        if (merged.Reports[report.Node].Incarnation == report.Incarnation)
+            NoteSpeaker(report.Node, isSameProcess: before?.Incarnation == report.Incarnation);
 
         if (report.Absent is { } absent)
             Remember(_picture.Absent.With(absent));
@@ -119,6 +118,14 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
             // The other side answers an older report with its plan.
             Sender.Tell(OwnReport());
         }
+    }
+
+    /// <summary>An actor that has begun anew, as by a reload, has heard no verdict. A new process is told all when it joins.</summary>
+    private void NoteSpeaker(string node, bool isSameProcess)
+    {
+        if (isSameProcess && _speakers.TryGetValue(node, out var last) && !last.Equals(Sender))
+            SendAll(Sender);
+        _speakers[node] = Sender;
     }
 
     private void NodeGone(GossipMessages.NodeGone gone)
@@ -203,10 +210,10 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private void GoBy(Net.Model.ServiceSettings settings)
     {
         var backends = settings.Backends.Select(backend => backend.Name).ToImmutableHashSet();
-        var told = _facts.Backends.Keys.Where(backend => !backends.Contains(backend)).ToList();
-        told.ForEach(_verdicts.Forget);
+        var former = _facts.Backends.Keys.Where(backend => !backends.Contains(backend)).ToList();
+        former.ForEach(_verdicts.Forget);
         var gone = _services.Memory.Backends.Except(backends).Select(backend => KeyValuePair.Create(backend, new HealthMessages.BackendChanged(backend, false, [])));
-        _facts = _facts with { Settings = settings, Backends = _facts.Backends.RemoveRange(told).SetItems(gone) };
+        _facts = _facts with { Settings = settings, Backends = _facts.Backends.RemoveRange(former).SetItems(gone) };
         _picture = _picture with { Health = _picture.Health.Only(backends) };
         _services.Memory.Backends = backends;
     }

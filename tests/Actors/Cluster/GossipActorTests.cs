@@ -83,6 +83,29 @@ public sealed class GossipActorTests : ActorTest
     }
 
     [Fact]
+    public void Peer_that_has_begun_anew_is_told_everything_and_a_second_machine_of_its_name_is_none()
+    {
+        using var heard = new BlockingCollection<object>();
+        using var heardAnew = new BlockingCollection<object>();
+        var (member, namesake) = (System.ActorOf(Props.Create(() => new Ear(heard))), System.ActorOf(Props.Create(() => new Ear(heard))));
+        var gossip = System.ActorOf(GossipActor.Props(Samples.Settings("h1", []), Services, Timings with { ReportInterval = Patience * 4 }));
+        var picture = Pictures.Of(2);
+        var report = picture.Reports["h2"];
+        gossip.Tell(picture.View);
+
+        gossip.Tell(report with { Version = 1 }, member);
+        gossip.Tell(report with { Version = 2, Incarnation = report.Incarnation + 1 }, namesake);
+        gossip.Tell(report with { Version = 3 }, member);
+        gossip.Tell(report with { Version = 4 }, System.ActorOf(Props.Create(() => new Ear(heardAnew))));
+
+        Assert.True(heardAnew.TryTake(out var told, Patience), "nothing came");
+        Assert.Equal("h1", Assert.IsType<ClusterMessages.NodeReport>(told).Node);
+        member.Tell("the end");
+        Assert.True(heard.TryTake(out var first, Patience));
+        Assert.Equal("the end", first);
+    }
+
+    [Fact]
     public void Node_reports_whose_connections_it_keeps()
     {
         Services.Moves.Set(Samples.Vip("web"), HandoverState.Initial with { Keeping = new Keeping(1, "h2", null, true, 0) });
