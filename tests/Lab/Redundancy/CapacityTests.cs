@@ -18,7 +18,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 public sealed class CapacityTests(ITestOutputHelper output)
 {
     private const int Vips = 250;
-    private const int Tries = 5;
+    private const int Tries = 20;
 
     /// <summary>A machine that is held up makes any takeover late, and none early: one of several has to be in time.</summary>
     [SkippableTheory]
