@@ -34,6 +34,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
     private readonly IActorRef _events;
     private readonly IActorRef _notify;
     private IActorRef _trafficGossip = ActorRefs.Nobody;
+    private IActorRef _trafficTotals = ActorRefs.Nobody;
     private IActorRef _stickGossip = ActorRefs.Nobody;
     private IActorRef _limits = ActorRefs.Nobody;
     private IActorRef _bans = ActorRefs.Nobody;
@@ -112,6 +113,9 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
     {
         var settings = _settings.Current;
         _trafficGossip = Context.ActorOf(TrafficGossipActor.Props(settings, _services, _timings), "traffic-gossip");
+        _trafficTotals = Context.ActorOf(
+            TrafficTotalsActor.Props(settings, _services.Sessions, _services.DataPlane, _services.Began, _services.Time, _timings),
+            "traffic-totals");
         _stickGossip = Context.ActorOf(StickGossipActor.Props(_services, _timings.Sparing(settings)), "stick-gossip");
         _limits = Context.ActorOf(LimitActor.Props(settings.Node.Name, _services, _timings.Sparing(settings)), "limits");
         _bans = Context.ActorOf(BanActor.Props(settings, _services, _timings), "bans");
@@ -123,7 +127,7 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
     private void RouteFacts()
     {
         Receive<NodeView>(view => _gossip.Tell(view));
-        Receive<ClusterPicture>(picture => TellAll(picture, _planner, _vips, _health, _admin, _events, _trafficGossip, _stickGossip, _bans, _limits));
+        Receive<ClusterPicture>(picture => TellAll(picture, _planner, _vips, _health, _admin, _events, _trafficGossip, _trafficTotals, _stickGossip, _bans, _limits));
         Receive<GossipMessages.QuietPicture>(quiet => _admin.Tell(quiet.Picture));
         Receive<GossipMessages.NodeGone>(gone => _gossip.Tell(gone));
         Receive<VipMessages.NodeDisconnected>(_vips.Tell);
@@ -145,8 +149,8 @@ public sealed class NodeGuardian : ReceiveActor, IWithTimers, IWithStash
         Receive<HealthMessages.TrafficErrors>(errors => _health.Tell(errors));
         Receive<HealthMessages.BackendChanged>(changed => TellAll(changed, _gossip, _admin, _events));
         Receive<TrafficMessages.NodeTraffic>(traffic => _gossip.Tell(traffic));
-        Receive<TrafficMessages.BackendTraffic>(traffic => TellAll(traffic, _admin, _trafficGossip));
-        Receive<TrafficMessages.AllCountersRead>(read => TellAll(read, _admin, _trafficGossip));
+        Receive<TrafficMessages.BackendTraffic>(traffic => TellAll(traffic, _admin, _trafficTotals));
+        Receive<TrafficMessages.AllCountersRead>(read => TellAll(read, _admin, _trafficTotals));
         Receive<TrafficMessages.ClusterTraffic>(traffic => _admin.Tell(traffic));
         Receive<OverrideTable>(overrides => _traffic.Tell(overrides));
     }

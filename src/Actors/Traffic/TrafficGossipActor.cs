@@ -4,21 +4,17 @@ using Akka.Event;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// Keeps what the nodes share about traffic: what operators said of servers and frontends, and how many sessions each node carries. One per
+/// Keeps what the nodes share about traffic: what operators said of servers and frontends. One per
 /// node, created by the guardian; its peers are the actors of the same path on the other members. What operators said is on every node, so
 /// no loss of a node, nor a change of the leader, loses it; it ends when all nodes are stopped at once. Who comes, or comes back into reach, is
 /// told all of it at once, in messages that each fit in a frame; what gets lost on the way all the same is mended by reminders, round after round.
 /// </summary>
 public sealed class TrafficGossipActor : ReceiveActor, IWithTimers
 {
-    // An entry has a name of 63 characters at most, and is below 400 bytes in JSON.
-    private const int ServersPerMessage = 250;
-
     // Of one interval, so that a long table does not fill the wire: the whole of it is said again every (entries / 1000) intervals.
     private const int RemindersPerReport = 4;
 
@@ -26,33 +22,21 @@ public sealed class TrafficGossipActor : ReceiveActor, IWithTimers
     private readonly ServiceSettings _settings;
     private readonly NodeServices _services;
     private readonly NodeTimings _timings;
-    private readonly long _incarnation;
-    private readonly Dictionary<string, TrafficMessages.BackendTraffic> _own = [];
-    private readonly NewsFilter<(string Backend, IReadOnlyCollection<ClusterMessages.ServerSessions> Entries)> _traffic =
-        new(each => each.Backend, (before, now) => ReferenceEquals(now.Entries, before.Entries) || now.Entries.SequenceEqual(before.Entries));
-    private readonly TrafficEntries _entries = new();
 
-    private DataPlaneCounters _counters = new([], []);
     private OverrideTable _overrides;
     private NodeView? _view;
-    private bool? _isStopping;      // null: nobody was told yet
-    private long _version;
     private int _reminder;
 
     public TrafficGossipActor(ServiceSettings settings, NodeServices services, NodeTimings timings)
     {
         (_settings, _services, _timings, _overrides) = (settings, services, timings, services.Overrides.Last);
-        _incarnation = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress.Uid;
 
-        Receive<ClusterPicture>(PictureChanged);
-        Receive<TrafficMessages.BackendTraffic>(traffic => _own[traffic.Backend] = traffic);
-        Receive<TrafficMessages.AllCountersRead>(read => _counters = read.Counters);
+        Receive<ClusterPicture>(picture => ViewChanged(picture.View));
         Receive<AdminMessages.SetServer>(SetServer);
         Receive<AdminMessages.SetFrontend>(SetFrontend);
         Receive<AdminMessages.GetFrontendOrder>(asked => Sender.Tell(new AdminMessages.FrontendOrder(_overrides.StateOf("", asked.Frontend))));
         Receive<ClusterMessages.Overrides>(said => Merge(said.Entries));
-        Receive<ClusterMessages.TrafficReport>(_services.Sessions.Take);
-        Receive<Tick>(_ => Report());
+        Receive<Tick>(_ => Remind());
         Receive<ClusterMessages.Unreadable>(_ => { });
     }
 
@@ -63,30 +47,12 @@ public sealed class TrafficGossipActor : ReceiveActor, IWithTimers
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.ReportInterval);
 
-    private void PictureChanged(ClusterPicture picture)
-    {
-        var isStopping = picture.IsWithdrawn(_settings.Node.Name);
-        if (isStopping != _isStopping)
-        {
-            _isStopping = isStopping;
-            _services.DataPlane.SetStopping(isStopping);
-        }
-
-        ViewChanged(picture.View);
-    }
-
     private void ViewChanged(NodeView view)
     {
         var known = _view?.PeersInReach.ToDictionary(node => node.Name, node => node.Incarnation) ?? [];
         _view = view;
-        foreach (var gone in _services.Sessions.Reports.Select(report => report.Node).Distinct().Where(node => !view.Nodes.ContainsKey(node)).ToArray())
-            _services.Sessions.Close(gone);
-
         foreach (var node in view.PeersInReach.Where(node => known.GetValueOrDefault(node.Name) != node.Incarnation))
-        {
             Tell(node.Address, _overrides.Entries.Values);
-            _traffic.Forget();
-        }
     }
 
     private void SetServer(AdminMessages.SetServer order)
@@ -136,30 +102,6 @@ public sealed class TrafficGossipActor : ReceiveActor, IWithTimers
         _services.Overrides.Last = _overrides = merged;
         Context.Parent.Tell(merged);
     }
-
-    private void Report()
-    {
-        _version = Math.Max(_version + 1, _services.Time.GetTimestamp());
-        foreach (var report in _traffic.Next(_entries.Of(_own.Values, _counters)).SelectMany(each => Reports(each.Backend, each.Entries)))
-        {
-            _services.Sessions.Take(report);
-            foreach (var peer in Peers())
-                Context.OnNode(peer).Tell(report);
-        }
-
-        Remind();
-        Context.Parent.Tell(
-            new TrafficMessages.ClusterTraffic([.. _services.Sessions.Reports], _services.Sessions.Before) { CountsBefore = _services.Sessions.CountsBefore });
-    }
-
-    // Cut before anything is left out: a server that moved from one piece to the next would be in neither for a moment.
-    private IEnumerable<ClusterMessages.TrafficReport> Reports(string backend, IReadOnlyCollection<ClusterMessages.ServerSessions> entries) =>
-        from piece in ClusterMessages.Piece.Of(entries, ServersPerMessage)
-        select new ClusterMessages.TrafficReport(_settings.Node.Name, _incarnation, _version, backend, TrafficEntries.WorthTelling(backend, piece.Entries))
-        {
-            Piece = piece.Piece,
-            Began = _services.Began,
-        };
 
     /// <summary>Says the next part of the table again.</summary>
     private void Remind()
