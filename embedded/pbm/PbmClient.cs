@@ -11,6 +11,7 @@ public static class PbmClient
 
         pbm [NODE] PALETTE COMMAND [-switch value ...]   runs one command
         pbm [NODE] status                                what is wrong, the worst first
+        pbm [NODE] status -check yes                     the same as a Nagios plugin; exits with 0 ok, 1 warning, 2 critical, 3 unknown
         pbm [NODE] top                                   servers, addresses and nodes, live; h lists the keys
         pbm [NODE]                                       opens a prompt
         pbm [NODE] help [PALETTE [COMMAND]]              lists what the node offers
@@ -51,6 +52,8 @@ public static class PbmClient
         }
 
         var words = hasNode ? args.Skip(1).ToList() : args;
+        if (StatusCheck.IsRequested(words))
+            return await StatusCheck.RunAsync(node, words, output).ConfigureAwait(false);
         var session = new Session(node, output, error, screen);
         if (words.Count > 0 && words is not ["top"])
             return await session.RunAsync(words).ConfigureAwait(false);

@@ -13,6 +13,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Names;
 using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
+using HaActors.Net.Status;
 using HaActors.Net.Tracking;
 
 namespace HaActors.Actors;
@@ -70,6 +71,9 @@ public sealed record NodeServices(
 
     /// <summary>What other programs take away from this node.</summary>
     public SystemNews News { get; init; } = new();
+
+    /// <summary>Problems of this node that status shows.</summary>
+    public NodeProblems Problems { get; init; } = new(Time);
 
     /// <summary>Which of them know what of the VIPs.</summary>
     public VipPrograms VipPrograms { get; } = new();

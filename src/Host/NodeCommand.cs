@@ -14,6 +14,7 @@ using HaActors.Net.Native;
 using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Redundancy.Runtime;
+using HaActors.Net.Status;
 using HaActors.Net.Tracking;
 
 namespace HaActors.Host;
@@ -56,6 +57,7 @@ internal static class NodeCommand
         SessionLog? log = null;
         IHandoverNetwork? handover = null;
         var arp = new ArpSettings();
+        var problems = new NodeProblems(TimeProvider.System);
         var news = new SystemNews();
         news.Lost += loss => HostLog.Current.Write(loss.Refusal is null ? LogLevelName.Info : LogLevelName.Warning, "system", $"{loss.What}: {loss.Text}");
         ICheckScheduler? checks = null;
@@ -81,6 +83,7 @@ internal static class NodeCommand
                 Tracks = tracks,
                 Notify = notify,
                 News = news,
+                Problems = problems,
                 BanStore = banFile,
             };
             foreach (var ban in banFile?.Read() ?? [])

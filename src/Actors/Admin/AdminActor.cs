@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Status;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
@@ -46,16 +47,22 @@ public sealed class AdminActor : ReceiveActor
         Receive<AdminMessages.GetServers>(_ => Sender.Tell(ClusterTables.Servers(_settings, _backends, _traffic, _everywhere)));
         Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.Traffic(_settings, _everywhere, get.WithServers)));
         Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.Health(_settings, _picture)));
+        Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(Problems())));
         Receive<AdminMessages.GetOverview>(_ => Sender.Tell(new AdminMessages.Overview(
             ClusterTables.Vips(_settings, _picture, _vips, _slots).Rows,
             ClusterTables.Nodes(_settings, _picture, time).Rows,
             ClusterTables.Servers(_settings, _backends, _traffic, _everywhere).Rows,
             ClusterTables.Health(_settings, _picture).Rows,
-            TrafficTables.Traffic(_settings, _everywhere).Rows)));
+            TrafficTables.Traffic(_settings, _everywhere).Rows)
+        {
+            Problems = Problems(),
+        }));
     }
 
     public static Props Props(ServiceSettings settings, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new AdminActor(settings, time));
+
+    private ImmutableArray<StatusMessages.ProblemRow> Problems() => _picture is null ? [] : [.. ReportedProblems.Rows(_picture)];
 
     private void BackendsReplaced(ReloadMessages.BackendsReplaced replaced)
     {

@@ -267,6 +267,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
             Foreign = _facts.Foreign(_services.Outside.Vacant),
             Seats = _services.Spread.Seats is { IsEmpty: false } seats ? seats : null,
             Kept = [.. _services.Moves.Kept],
+            Problems = Status.ReportedProblems.ForReport(_services.Problems),
         };
     }
 

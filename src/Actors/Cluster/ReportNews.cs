@@ -19,6 +19,7 @@ internal static class ReportNews
         && AreSame(now.FailedTracks, before.FailedTracks)
         && AreSame(now.Absent, before.Absent)
         && AreSame(now.Foreign, before.Foreign)
+        && AreSame(now.Problems, before.Problems)
         && AreSame(now.Kept, before.Kept);
 
     public static bool SaysAs(this ClusterMessages.HealthReport now, ClusterMessages.HealthReport before) =>
@@ -42,6 +43,7 @@ internal static class ReportNews
         Absent = null,
         Foreign = null,
         Kept = null,
+        Problems = null,
     };
 
     private static ClusterMessages.HealthReport WithoutList(ClusterMessages.HealthReport report) => report with { Version = 0, Servers = [] };

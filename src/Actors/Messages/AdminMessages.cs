@@ -326,7 +326,11 @@ public static class AdminMessages
 
     /// <summary>Answer to <see cref="GetOverview"/>: the tables of the whole cluster at one moment, for who wants them every second.</summary>
     public sealed record Overview(
-        ImmutableArray<VipRow> Vips, ImmutableArray<NodeRow> Nodes, ImmutableArray<ServerRow> Servers, ImmutableArray<HealthRow> Health, ImmutableArray<TrafficRow> Traffic) : INodeMessage;
+        ImmutableArray<VipRow> Vips, ImmutableArray<NodeRow> Nodes, ImmutableArray<ServerRow> Servers, ImmutableArray<HealthRow> Health, ImmutableArray<TrafficRow> Traffic) : INodeMessage
+    {
+        /// <summary>As in <see cref="StatusMessages.ProblemTable"/>.</summary>
+        public ImmutableArray<StatusMessages.ProblemRow> Problems { get; init; } = [];
+    }
 
     /// <summary>Asks for <see cref="TrackTable"/>.</summary>
     public sealed record GetTracks : ITableQuery

@@ -54,6 +54,9 @@ public static class ClusterMessages
         /// <summary>VIPs whose connections the node goes on serving after a planned move, or is about to. Null: from a node of an earlier version.</summary>
         public ImmutableArray<string>? Kept { get; init; }
 
+        /// <summary>Problems that components of the node have raised. Null: none, or the node is of an earlier version.</summary>
+        public ImmutableArray<StatusMessages.ReportedProblem>? Problems { get; init; }
+
         /// <summary>Place of the newest plan that the node knows.</summary>
         [JsonIgnore]
         public PlanStamp PlanStamp => new(PlanOrigin, Epoch, PlanLeader);

@@ -140,7 +140,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
                 : new ClusterMessages.Unreadable(manifest),
             PinVip => Read(bytes, manifest, WireJson.Default.PinVip, _ => true),
             UnpinVip => Read(bytes, manifest, WireJson.Default.UnpinVip, _ => true),
-            EventBatch => Read(bytes, manifest, WireJson.Default.EventBatch, batch => HasNoHoles(batch.Events) && batch.Events.All(IsInTime)),
+            EventBatch => Read(bytes, manifest, WireJson.Default.EventBatch, batch => HasNoHoles(batch.Events) && batch.Events.All(happened => IsInTime(happened.UnixMs))),
             DrainNode => Read(bytes, manifest, WireJson.Default.DrainNode, _ => true),
             Overrides => Read(bytes, manifest, WireJson.Default.Overrides, said => HasNoHoles(said.Entries) && said.Entries.All(entry => entry.IsWhole)),
             LimitCounts => Read(bytes, manifest, WireJson.Default.LimitCounts, said => HasNoHoles(said.Counts) && said.Counts.All(count => count.Count >= 0)),
@@ -177,12 +177,12 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         HasNoHoles(report.FailedBackends) && (report.FailedTracks is not { } tracks || HasNoHoles(tracks)) && HasNoHoles(report.Owned) && report.Weight is >= 0 and <= MostWeight
         && (report.Load is not { } load || (HasNoHoles(load.Unreachable) && HasNoHoles(load.Idle)))
         && (report.Seats is not { } seats || (HasNoHoles(seats) && seats.All(seat => seat.Tables is not { } tables || HasNoHoles(tables))))
+        && (report.Problems is not { } problems || (HasNoHoles(problems) && problems.All(problem => IsInTime(problem.SinceUnixMs))))
         && (report.Kept is not { } kept || HasNoHoles(kept))
         && (report.Absent is not { } absent || (HasNoHoles(absent) && absent.All(entry => entry.IsWhole)));
 
     // Whatever a peer says, the time can be shown.
-    private static bool IsInTime(EventMessages.NodeEvent happened) =>
-        happened.UnixMs >= 0 && happened.UnixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+    private static bool IsInTime(long unixMs) => unixMs >= 0 && unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     /// <summary>JSON may have null for an item of a list; the reader only looks at the members of objects.</summary>
     private static bool HasNoHoles<T>(ImmutableArray<T> items)

@@ -50,13 +50,7 @@ internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader re
     /// <param name="subject">One of <see cref="Subjects"/>, or one that is no web page: config, which tells where everything is, and ban, which tells who clients are.</param>
     public Task<CommandResult> ShowAsync(string subject, RowFormat format) => AnswerAsync(async () => subject switch
     {
-        "status" => Render(
-            StatusRow.Of(
-                (await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows,
-                (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
-                (await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows,
-                (await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows),
-            format),
+        "status" => Render((await FindingsAsync()).Select(StatusRow.Of).ToArray(), format),
         "vip" => Render((await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows, format),
         "node" => Render((await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows, format),
         "lb" => Render((await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows, format),
@@ -70,6 +64,23 @@ internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader re
         "counters" => Render((await Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance)).Rows, format),
         _ => Refusal($"{subject}: nothing to show"),
     });
+
+    /// <summary>Shows status as a table, or as the output of a Nagios plugin.</summary>
+    /// <param name="check">yes or no.</param>
+    public Task<CommandResult> StatusAsync(string check, string output) => (check, output) switch
+    {
+        ("no", _) => ShowAsync("status", output),
+        ("yes", "table") => AnswerAsync(async () => new CommandResult(true, NagiosText.Of(await FindingsAsync()))),
+        ("yes", _) => Refused($"-o {output}: cannot be combined with -check yes"),
+        _ => Refused($"-check {check}: must be yes or no"),
+    };
+
+    private async Task<IReadOnlyList<Finding>> FindingsAsync() => Verdict.Of(
+        (await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows,
+        (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
+        (await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows,
+        (await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows,
+        (await Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows);
 
     public Task<CommandResult> MoveVipAsync(string vip, string node) => ChangeAsync(vip, new AdminMessages.MoveVip(vip, node));
 

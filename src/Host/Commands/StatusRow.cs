@@ -1,6 +1,3 @@
-using System.Text.Json;
-using HaActors.Actors.Messages;
-
 namespace HaActors.Host.Commands;
 
 /// <summary>A line of <c>status show</c>: a <see cref="Finding"/> in words.</summary>
@@ -8,12 +5,5 @@ namespace HaActors.Host.Commands;
 /// <param name="About">Names of those that it is about, space-separated.</param>
 internal sealed record StatusRow(string Level, string Text, string Since, string About)
 {
-    /// <summary>First how many addresses are served, then what is not as it should be, the worst first.</summary>
-    public static IReadOnlyCollection<StatusRow> Of(
-        IReadOnlyCollection<AdminMessages.VipRow> vips,
-        IReadOnlyCollection<AdminMessages.NodeRow> nodes,
-        IReadOnlyCollection<AdminMessages.ServerRow> servers,
-        IReadOnlyCollection<AdminMessages.TrafficRow> traffic) =>
-        [.. Verdict.Of(vips, nodes, servers, traffic).Select(finding => new StatusRow(
-            JsonNamingPolicy.CamelCase.ConvertName($"{finding.Level}"), finding.Text, finding.Since, finding.Subjects))];
+    public static StatusRow Of(Finding finding) => new(finding.Level.Word(), finding.Text, finding.Since, finding.Subjects);
 }

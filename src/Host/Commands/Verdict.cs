@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Commands;
 
@@ -27,25 +28,38 @@ internal sealed record Finding(VerdictLevel Level, string Kind, string Text, str
 /// <summary>What the tables of the cluster come to, in a few words: pure.</summary>
 internal static class Verdict
 {
-    /// <summary>How many addresses are served, and behind that all that is not as it should be, the worst first.</summary>
+    /// <summary>How many addresses are served, and everything that is not as it should be; the worst first.</summary>
     public static IReadOnlyList<Finding> Of(
         IReadOnlyCollection<AdminMessages.VipRow> vips,
         IReadOnlyCollection<AdminMessages.NodeRow> nodes,
         IReadOnlyCollection<AdminMessages.ServerRow> servers,
-        IReadOnlyCollection<AdminMessages.TrafficRow> traffic) =>
+        IReadOnlyCollection<AdminMessages.TrafficRow> traffic,
+        IReadOnlyCollection<StatusMessages.ProblemRow> problems) =>
     [
-        .. Addresses(vips),
-        .. nodes.Select(Of).OfType<Finding>().Concat(Backends(servers)).Concat(Servers(servers)).Concat(Frontends(traffic)).OrderByDescending(finding => finding.Level),
+        .. Addresses(vips, problems).Concat(problems.Select(Of)).Concat(nodes.Select(Of).OfType<Finding>())
+            .Concat(Backends(servers)).Concat(Servers(servers)).Concat(Frontends(traffic)).OrderByDescending(finding => finding.Level),
     ];
 
-    private static IEnumerable<Finding> Addresses(IReadOnlyCollection<AdminMessages.VipRow> vips)
+    /// <summary>The level as status and metrics spell it.</summary>
+    public static string Word(this VerdictLevel level) => level.ToString().ToLowerInvariant();
+
+    private static IEnumerable<Finding> Addresses(IReadOnlyCollection<AdminMessages.VipRow> vips, IReadOnlyCollection<StatusMessages.ProblemRow> problems)
     {
         if (vips.Count == 0)
             yield break;
-        var lost = vips.Where(vip => vip.Owner.Length == 0).Select(vip => vip.Name).ToArray();
-        var text = $"{vips.Count - lost.Length} of {Count(vips.Count, "address", "addresses")} served";
-        yield return new Finding(lost.Length == 0 ? VerdictLevel.Good : VerdictLevel.Bad, "vip", text, "", string.Join(' ', lost));
+        var faults = problems.SelectMany(problem => problem.Vips, (problem, vip) => (Vip: vip, Level: LevelOf(problem)))
+            .Concat(vips.Where(vip => vip.Owner.Length == 0).Select(vip => (Vip: vip.Name, Level: VerdictLevel.Bad))).ToList();
+        var unserved = vips.Select(vip => vip.Name).Intersect(faults.Select(fault => fault.Vip)).ToArray();
+        var text = $"{vips.Count - unserved.Length} of {Count(vips.Count, "address", "addresses")} served";
+        yield return new Finding(faults.Select(fault => fault.Level).DefaultIfEmpty(VerdictLevel.Good).Max(), "vip", text, "", string.Join(' ', unserved));
     }
+
+    private static VerdictLevel LevelOf(StatusMessages.ProblemRow problem) =>
+        problem.Severity == ProblemSeverity.Bad ? VerdictLevel.Bad : VerdictLevel.Warning;
+
+    private static Finding Of(StatusMessages.ProblemRow problem) => problem.Vips.IsEmpty
+        ? new Finding(LevelOf(problem), "node", problem.Text, problem.Since, string.Join(' ', problem.Nodes))
+        : new Finding(LevelOf(problem), "vip", problem.Text, problem.Since, string.Join(' ', problem.Vips));
 
     private static Finding? Of(AdminMessages.NodeRow node)
     {

@@ -8,6 +8,7 @@ internal static class CommandLevels
     /// <summary>They tell how things are, and nothing of clients and files: what the status pages show, and why.</summary>
     private static readonly string[] User =
     [
+        "status show",
         "cluster show", "vip show", "vip explain", "vip plan", "node show", "lb show", "health show", "events tail", "track show", "certificate show", "limit show", "counters show",
     ];
 

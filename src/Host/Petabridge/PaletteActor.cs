@@ -32,6 +32,7 @@ internal sealed class PaletteActor : CommandHandlerActor
         string Value(string argument) => ValueOf(definition, command, argument);
         return definition.Name switch
         {
+            "show" when _name == "status" => _console.StatusAsync(Value(Palettes.Check), Value(Palettes.Output)),
             "show" => _console.ShowAsync(_name, Value(Palettes.Output)),
             "explain" => _console.ExplainAsync(Value(Palettes.Vip), Value(Palettes.Output)),
             "plan" => _console.PlanAsync(Value(Palettes.Lose), Value(Palettes.DrainOf), Value(Palettes.Join), Value(Palettes.Output)),

@@ -26,6 +26,7 @@ internal static class Palettes
     public const string Network = "network";
     public const string Time = "time";
     public const string Reason = "reason";
+    public const string Check = "check";
 
     /// <summary>What counts when a switch is left out, by the name of its argument; none: empty.</summary>
     public static readonly IReadOnlyDictionary<string, string> Defaults = new Dictionary<string, string>
@@ -36,7 +37,15 @@ internal static class Palettes
         [Last] = "50",
         [Follow] = "no",
         [Time] = "1h",
+        [Check] = "no",
     };
+
+    public static readonly CommandDefinition Status = new CommandDefinitionBuilder()
+        .WithName("show")
+        .WithDescription("Says how many addresses are served, and what is not as it should be, the worst first.")
+        .WithArgument(Form)
+        .WithArgument(a => Optional(a, Check, "yes: the output and exit status of a Nagios plugin.", "yes").WithSwitch("-check"))
+        .Build();
 
     public static readonly CommandDefinition Move = new CommandDefinitionBuilder()
         .WithName("move")
@@ -161,7 +170,7 @@ internal static class Palettes
     /// <summary>Each palette by name with its commands.</summary>
     public static readonly IReadOnlyDictionary<string, CommandDefinition[]> All = new Dictionary<string, CommandDefinition[]>
     {
-        ["status"] = [Show("Says how many addresses are served, and what is not as it should be, the worst first.")],
+        ["status"] = [Status],
         ["vip"] = [Show("Shows who owns each VIP, since when and why, and who would be next."), Move, Release, Explain, Plan],
         ["node"] = [Show("Shows the nodes of the cluster."), Drain, Undrain, Forget],
         ["lb"] = [Show("Shows the servers as this node sees them, with the sessions of all nodes."), SetServer, SetFrontend, Sessions, Table, Kill],

@@ -21,6 +21,7 @@ public sealed class ReportNewsTests
         { "failed tracks", report => report with { FailedTracks = null } },
         { "absent", report => report with { Absent = [new Absence("h4", "10.0.0.4:4053", 0, false)] } },
         { "foreign", report => report with { Foreign = [Foreign with { Priority = 101 }] } },
+        { "problems", report => report with { Problems = [new("disk", "/var/log", false, "full", 0)] } },
         { "kept", report => report with { Kept = ["v1"] } },
     };
 

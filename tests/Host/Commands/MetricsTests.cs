@@ -132,6 +132,7 @@ public sealed partial class MetricsTests : IDisposable
             {
                 Gaps = GapTimes.None.With(0.025).With(12),
             }));
+            Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable([])));
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable(
             [
                 new("h1", "", "up", 100, 1, false, 7, 12345678901, 99, 1, 1, 0.5, "h2 h3") { LateWakeUps = 4 },

@@ -32,11 +32,12 @@ internal sealed record LiveState(string Problem, ImmutableArray<ILiveTable> Tabl
             return before.With("this node is not in service yet");
         try
         {
-            var (vips, nodes, servers, health, traffic) = await console.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance);
+            var overview = await console.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance);
+            var (vips, nodes, servers, health, traffic) = overview;
             var (events, cursor) = await EventsAsync(console, before.Cursor);
             ImmutableArray<ILiveTable> tables =
             [
-                new LiveTable<Finding>("verdict", Verdict.Of(vips, nodes, servers, traffic), finding => finding.Text),
+                new LiveTable<Finding>("verdict", Verdict.Of(vips, nodes, servers, traffic, overview.Problems), finding => finding.Text),
                 new LiveTable<AdminMessages.VipRow>("vips", vips, row => row.Name),
                 // Without what changes every second and says little.
                 new LiveTable<AdminMessages.NodeRow>("nodes", nodes.Select(row => row with { ReportAge = null }), row => row.Name),

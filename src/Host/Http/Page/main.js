@@ -42,9 +42,9 @@ function showTable(section, head, all, fits) {
   showRows($(`${section} tbody`), rows.length ? rows : [none]);
 }
 
-// The addresses first, then the worst; of several the nodes, as the others follow from them.
+// The worst first; within a level the addresses, then the nodes, as the others follow from them.
 const order = ['vip', 'node', 'backend', 'server', 'frontend'];
-const rank = finding => order.indexOf(finding.kind) - 10 * (finding.kind === 'vip' ? 9 : finding.level ?? 0);
+const rank = finding => order.indexOf(finding.kind) - 10 * (finding.level ?? 0);
 
 function showVerdict(findings) {
   findings.sort((a, b) => rank(a) - rank(b));
@@ -69,7 +69,7 @@ function findingText({ kind, subjects = '', text }) {
 }
 
 function showSource() {
-  const worst = Object.values(state.tables.verdict ?? {}).find(finding => finding.level >= 2);
+  const worst = Object.values(state.tables.verdict ?? {}).sort((a, b) => rank(a) - rank(b)).find(finding => finding.level >= 2);
   document.title = `${worst ? `${worst.text} – ` : ''}${state.node} – HaActors`;
   $('#source').textContent = isOn(pause) ? `held since ${exact(pausedAt).slice(11, 19)}` : `as ${state.node} sees it${state.user ? `, ${state.user}` : ', read-only'}`;
 }

@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Status;
+
+/// <summary>Carries the problems that components raise into the node's report, and from all reports into status.</summary>
+internal static class ReportedProblems
+{
+    /// <summary>Null: there are none.</summary>
+    public static ImmutableArray<StatusMessages.ReportedProblem>? ForReport(NodeProblems problems) => problems.Current is { IsEmpty: false } current
+        ? [.. current.Select(problem => new StatusMessages.ReportedProblem(
+            problem.Kind, problem.Subject, problem.Severity == ProblemSeverity.Bad, problem.Text, problem.Since.ToUnixTimeMilliseconds()))]
+        : null;
+
+    /// <summary>One row per problem; nodes that report the same text share a row.</summary>
+    public static IEnumerable<StatusMessages.ProblemRow> Rows(ClusterPicture picture) =>
+        from report in picture.Reports.Values
+        from problem in report.Problems ?? []
+        group (report.Node, problem.SinceUnixMs) by (problem.Kind, problem.IsBad, problem.Text) into same
+        let nodes = same.Select(each => each.Node).Distinct().ToImmutableArray()
+        select new StatusMessages.ProblemRow(
+            same.Key.Kind,
+            same.Key.IsBad ? ProblemSeverity.Bad : ProblemSeverity.Warning,
+            $"{string.Join(", ", nodes)}: {same.Key.Text}",
+            Words.Of(DateTimeOffset.FromUnixTimeMilliseconds(same.Min(each => each.SinceUnixMs))))
+        {
+            Nodes = nodes,
+        };
+}

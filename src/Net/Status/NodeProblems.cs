@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+
+namespace HaActors.Net.Status;
+
+/// <summary>
+/// The current problems of this node. Any component raises and clears its own; the node reports them to the cluster, so that they appear in every
+/// node's status, page and metrics. It does not log. One per process. Thread-safe; it locks and allocates, so keep it off hot paths.
+/// </summary>
+public sealed class NodeProblems(TimeProvider time)
+{
+    /// <summary>Limit on the problems of one kind, which keeps reports small. Further subjects of that kind are dropped.</summary>
+    public const int MaxPerKind = 16;
+
+    /// <summary>Longer texts and subjects are truncated.</summary>
+    public const int MaxTextLength = 300;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<(string Kind, string Subject), Entry> _entries = [];
+
+    /// <summary>Raised on the caller's thread when a problem appears, changes its severity or is cleared; not when one expires.</summary>
+    public event Action? Changed;
+
+    /// <summary>The problems that are neither cleared nor expired, ordered by kind and subject.</summary>
+    public ImmutableArray<Problem> Current
+    {
+        get
+        {
+            lock (_lock)
+            {
+                RemoveExpired();
+                return [.. _entries.Values.Select(entry => entry.Problem)
+                    .OrderBy(problem => problem.Kind, StringComparer.Ordinal).ThenBy(problem => problem.Subject, StringComparer.Ordinal)];
+            }
+        }
+    }
+
+    /// <summary>Raises a problem, or updates the one with the same kind and subject and keeps its start time. See <see cref="Problem"/>.</summary>
+    /// <param name="lifetime">For a problem whose end cannot be observed: it expires this long after the last call. Null: it lasts until cleared.</param>
+    public void Raise(string kind, string subject, string text, ProblemSeverity severity = ProblemSeverity.Warning, TimeSpan? lifetime = null)
+    {
+        var key = (kind, Subject: Truncate(subject));
+        Problem? before;
+        lock (_lock)
+        {
+            RemoveExpired();
+            before = _entries.GetValueOrDefault(key)?.Problem;
+            if (before is null && _entries.Keys.Count(other => other.Kind == kind) >= MaxPerKind)
+                return;
+
+            var problem = new Problem(kind, key.Subject, severity, Truncate(text), before?.Since ?? time.GetUtcNow());
+            _entries[key] = new Entry(problem, time.GetTimestamp(), lifetime);
+        }
+
+        if (before?.Severity != severity)
+            Changed?.Invoke();
+    }
+
+    /// <summary>Clears a problem. Does nothing if it is not raised.</summary>
+    public void Clear(string kind, string subject)
+    {
+        var truncated = Truncate(subject);
+        Clear(kind, other => other == truncated);
+    }
+
+    /// <summary>Clears the problems of a kind whose subject matches.</summary>
+    public void Clear(string kind, Func<string, bool> matches)
+    {
+        var removed = false;
+        lock (_lock)
+        {
+            foreach (var key in _entries.Keys.Where(key => key.Kind == kind && matches(key.Subject)))
+                removed |= _entries.Remove(key);
+        }
+
+        if (removed)
+            Changed?.Invoke();
+    }
+
+    private static string Truncate(string text) => text.Length > MaxTextLength ? text[..MaxTextLength] : text;
+
+    private void RemoveExpired()
+    {
+        foreach (var (key, entry) in _entries)
+        {
+            if (time.GetElapsedTime(entry.RaisedAt) >= entry.Lifetime)
+                _entries.Remove(key);
+        }
+    }
+
+    private sealed record Entry(Problem Problem, long RaisedAt, TimeSpan? Lifetime);
+}

@@ -1,0 +1,63 @@
+using HaActors.Net.Status;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Status;
+
+public sealed class NodeProblemsTests
+{
+    private readonly HandClock _clock = new();
+    private readonly NodeProblems _problems;
+
+    public NodeProblemsTests() => _problems = new NodeProblems(_clock);
+
+    [Fact]
+    public void Repeated_problem_keeps_its_start_time_and_is_one_change()
+    {
+        var (start, changes) = (_clock.GetUtcNow(), 0);
+        _problems.Changed += () => changes++;
+
+        _problems.Raise("disk", "/var", "first");
+        _clock.Pass(TimeSpan.FromDays(1));
+        _problems.Raise("disk", "/var", "second");
+
+        Assert.Equal(new Problem("disk", "/var", ProblemSeverity.Warning, "second", start), Assert.Single(_problems.Current));
+        Assert.Equal(1, changes);
+    }
+
+    [Fact]
+    public void Clear_removes_only_the_named_problem()
+    {
+        _problems.Raise("disk", "/var", "");
+        _problems.Raise("disk", "/srv", "");
+        _problems.Raise("bound", "/var", "");
+
+        _problems.Clear("disk", "/var");
+
+        Assert.Equal([("bound", "/var"), ("disk", "/srv")], _problems.Current.Select(problem => (problem.Kind, problem.Subject)));
+    }
+
+    [Fact]
+    public void Lifetime_counts_from_the_last_raise()
+    {
+        for (var i = 0; i < 2; i++)
+        {
+            _problems.Raise("bound", "", "", lifetime: TimeSpan.FromSeconds(10));
+            _clock.Pass(TimeSpan.FromSeconds(9));
+            Assert.Single(_problems.Current);
+        }
+
+        _clock.Pass(TimeSpan.FromSeconds(1));
+        Assert.Empty(_problems.Current);
+    }
+
+    [Fact]
+    public void Flood_of_one_kind_is_bounded_and_hides_no_other_kind()
+    {
+        for (var i = 0; i < 100; i++)
+            _problems.Raise("notify", $"s{i}", new string('x', 1000));
+        _problems.Raise("disk", "", "");
+
+        Assert.Equal(NodeProblems.MaxPerKind + 1, _problems.Current.Length);
+        Assert.Equal(NodeProblems.MaxTextLength, _problems.Current.Max(problem => problem.Text.Length));
+    }
+}
