@@ -30,6 +30,12 @@ public sealed record NodeServices(
     PlanMemory Memory,
     TimeProvider Time)
 {
+    /// <summary>The part that health checks use.</summary>
+    public HealthServices Health => new(Probes, Checks, Verdicts, Time);
+
+    /// <summary>The part that frontends and backends use.</summary>
+    public TrafficServices Traffic => new(DataPlane, Names, Verdicts, Overrides, Notify, Time);
+
     /// <summary>What the checks found so far.</summary>
     public VerdictMemory Verdicts { get; } = new();
 

@@ -9,6 +9,14 @@ namespace HaActors.Actors;
 public sealed class SettingsInForce(ServiceSettings start)
 {
     private volatile ServiceSettings _current = start;
+    private volatile ServiceSettings? _pending;
+
+    /// <summary>Settings that the guardian has accepted. They become current when the old actors have stopped, even across a restart.</summary>
+    public ServiceSettings? Pending
+    {
+        get => _pending;
+        set => _pending = value;
+    }
 
     public ServiceSettings Current
     {

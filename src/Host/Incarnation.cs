@@ -35,9 +35,11 @@ internal sealed class Incarnation
 
     private readonly ActorSystem _system;
     private readonly IActorRef _guardian;
+    private readonly SettingsInForce _active;
 
-    private Incarnation(ActorSystem system, IActorRef guardian, NodeConsole console)
+    private Incarnation(ActorSystem system, IActorRef guardian, NodeConsole console, SettingsInForce active)
     {
+        _active = active;
         _system = system;
         _guardian = guardian;
         Console = console;
@@ -66,7 +68,7 @@ internal sealed class Incarnation
         var guardian = system.ActorOf(NodeGuardian.Props(reloader.InForce, services, new NodeTimings()), GuardianName);
         var console = new NodeConsole(guardian, CommandLimit, reloader);
         Management.Start(system, console);
-        var incarnation = new Incarnation(system, guardian, console);
+        var incarnation = new Incarnation(system, guardian, console, reloader.InForce);
         Strangers.Current.Told += incarnation.Warn;
         _ = incarnation.Ended.ContinueWith(_ => Strangers.Current.Told -= incarnation.Warn, TaskScheduler.Default);
         return incarnation;
@@ -87,16 +89,17 @@ internal sealed class Incarnation
     }
 
     /// <summary>Puts new settings in force.</summary>
-    /// <returns>Null: all of them; else what is not.</returns>
-    public async Task<string?> ReconfigureAsync(ServiceSettings next)
+    public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(ServiceSettings next)
     {
         try
         {
-            return (await _guardian.Ask<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next), ReconfigureLimit)).Failure;
+            return await _guardian.Ask<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next), ReconfigureLimit);
         }
         catch (AskTimeoutException)
         {
-            return $"the listeners were not open after {ReconfigureLimit.TotalSeconds:0} s";
+            return ReferenceEquals(_active.Pending ?? _active.Current, next)
+                ? new($"the listeners were not open after {ReconfigureLimit.TotalSeconds:0} s")
+                : GuardianMessages.Reconfigured.Refused($"the node did not respond within {ReconfigureLimit.TotalSeconds:0} s; try again");
         }
     }
 

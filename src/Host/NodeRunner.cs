@@ -4,7 +4,6 @@ using HaActors.Host.Haproxy;
 using HaActors.Host.Http;
 using HaActors.Host.Logging;
 using HaActors.Host.Peers;
-using HaActors.Net.Model;
 
 namespace HaActors.Host;
 
@@ -105,7 +104,7 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
     private void Serve(Incarnation incarnation)
     {
         _incarnation = incarnation;
-        Func<ServiceSettings, Task<string?>> apply = incarnation.ReconfigureAsync;
+        ApplySettings apply = incarnation.ReconfigureAsync;
         reloader.Apply = apply;
         _ = incarnation.Ended.ContinueWith(_ => reloader.EndOf(apply), TaskScheduler.Default);
     }

@@ -1,11 +1,15 @@
 using System.Collections.Immutable;
 using HaActors.Actors;
+using HaActors.Actors.Messages;
 using HaActors.Host.Commands;
 using HaActors.Host.Config;
 using HaActors.Host.Logging;
 using HaActors.Net.Model;
 
 namespace HaActors.Host;
+
+/// <summary>Sends new settings to the running actors.</summary>
+internal delegate Task<GuardianMessages.Reconfigured> ApplySettings(ServiceSettings next);
 
 /// <summary>
 /// Knows the configuration in force and puts a new one in its place: wholly, or not at all. One per process; safe from every
@@ -20,7 +24,7 @@ internal sealed class Reloader
     private readonly SemaphoreSlim _turn = new(1, 1);
     private volatile HostSettings _current;
     private ImmutableArray<WrittenValue> _written;
-    private volatile Func<ServiceSettings, Task<string?>>? _apply;
+    private volatile ApplySettings? _apply;
 
     /// <param name="source">Read anew at every reload.</param>
     /// <param name="start">What it said at start; without errors.</param>
@@ -37,14 +41,14 @@ internal sealed class Reloader
 
     public HostSettings Current => _current;
 
-    /// <summary>Hands settings to the running actors; the result is null, or says what could not be put in force. Null: none are running.</summary>
-    public Func<ServiceSettings, Task<string?>>? Apply
+    /// <summary>Null while no actors are running.</summary>
+    public ApplySettings? Apply
     {
         set => _apply = value;
     }
 
     /// <summary>The actors behind this way to them have ended; a newer way stays.</summary>
-    public void EndOf(Func<ServiceSettings, Task<string?>> apply) => Interlocked.CompareExchange(ref _apply, null, apply);
+    public void EndOf(ApplySettings apply) => Interlocked.CompareExchange(ref _apply, null, apply);
 
     /// <summary>The values that the configuration in force spells out, without secrets.</summary>
     public CommandResult Show(RowFormat format) => new(true, Rows.Render(Secrets.Hide(_written).ToArray(), format));
@@ -87,12 +91,15 @@ internal sealed class Reloader
             return Refused(["this node is between two memberships of its cluster; try again in a moment"]);
 
         next = next with { Services = next.Services with { ChangedBackends = ChangedBackends(next.Services, changes) } };
-        var failure = await apply(next.Services);
+        var outcome = await apply(next.Services);
+        if (outcome.IsRefused)
+            return Refused([outcome.Failure!]);
+
         // Only a restart changes it, also where a key has appeared beside the file: the other nodes would not understand this one.
         _current = next with { Cluster = _current.Cluster };
         _written = read.Written;
         var changed = $"revision {revision} is in force; changed: {string.Join(", ", changes.Paths)}";
-        return failure is null ? new CommandResult(true, changed) : new CommandResult(false, $"{changed}; but {failure}");
+        return outcome.Failure is not { } failure ? new CommandResult(true, changed) : new CommandResult(false, $"{changed}; but {failure}");
     }
 
     private ImmutableHashSet<string>? ChangedBackends(ServiceSettings next, ConfigChanges changes) =>

@@ -18,7 +18,7 @@ public sealed class LargeSiteTests : ActorTest
     public async Task First_good_verdicts_on_a_large_backend_make_few_pools()
     {
         var backend = Samples.Backend with { Servers = [.. Enumerable.Range(0, 50).Select(i => new ServerSettings($"s{i}", "10.0.0.5", 80 + i, 100, false))] };
-        var actor = Start(BackendActor.Props(backend, Samples.Settings("h1", []).Node, Services));
+        var actor = Start(BackendActor.Props(backend, Samples.Settings("h1", []).Node, Services.Traffic));
         Expect<HealthMessages.BackendChanged>();
         var (start, updates) = (TimeProvider.System.GetTimestamp(), 1);
 

@@ -1,3 +1,4 @@
+using HaActors.Actors.Messages;
 using HaActors.Host.Commands;
 using HaActors.Host.Config;
 using HaActors.Host.Tests.Config;
@@ -121,9 +122,22 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
+    public async Task Reload_that_the_actors_refuse_changes_nothing_and_can_be_tried_again()
+    {
+        _reloader.Apply = _ => Task.FromResult(GuardianMessages.Reconfigured.Refused("another reload is under way"));
+        Write("ha.backends.app.servers.s1.weight = 60");
+
+        Assert.Equal(new CommandResult(false, "nothing was changed:\nanother reload is under way"), await _reloader.ReloadAsync());
+
+        Assert.Equal(1, _reloader.Current.Services.Revision);
+        _reloader.Apply = Applied;
+        Assert.StartsWith("revision 2 is in force", (await _reloader.ReloadAsync()).Text);
+    }
+
+    [Fact]
     public async Task End_of_former_actors_leaves_the_way_to_their_successors()
     {
-        Func<ServiceSettings, Task<string?>> former = _ => throw new InvalidOperationException();
+        ApplySettings former = _ => throw new InvalidOperationException();
         _reloader.EndOf(former);
         Write("ha.backends.app.servers.s1.weight = 60");
         Assert.True((await _reloader.ReloadAsync()).Ok);
@@ -132,7 +146,7 @@ public sealed class ReloaderTests : IDisposable
     [Fact]
     public async Task What_could_not_be_put_in_force_is_told()
     {
-        _reloader.Apply = _ => Task.FromResult<string?>("a port is taken");
+        _reloader.Apply = _ => Task.FromResult(new GuardianMessages.Reconfigured("a port is taken"));
         Write("ha.backends.app.servers.s1.weight = 60");
         Assert.Equal(
             new CommandResult(false, "revision 2 is in force; changed: ha.backends.app.servers.s1.weight; but a port is taken"),
@@ -145,9 +159,9 @@ public sealed class ReloaderTests : IDisposable
 
     private void Write(string more) => File.WriteAllText(_file, Start + more);
 
-    private Task<string?> Applied(ServiceSettings next)
+    private Task<GuardianMessages.Reconfigured> Applied(ServiceSettings next)
     {
         _applied.Add(next);
-        return Task.FromResult<string?>(null);
+        return Task.FromResult(new GuardianMessages.Reconfigured(null));
     }
 }

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Remote;
 using HaActors.Actors.Messages;
 using HaActors.Net.Proxy;
+using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Admin;
 
@@ -20,12 +21,13 @@ public sealed class CountersActor : ReceiveActor
     private static readonly string[] Offences =
         ["http2 against its rules", "http2 resets", "http2 settings and pings", "http2 empty frames", "http2 endless headers"];
 
-    private readonly NodeServices _services;
+    private readonly Tally _tally;
+    private readonly IRedundancyEngine _redundancy;
+    private readonly IDataPlane _dataPlane;
 
-    public CountersActor(NodeServices services)
+    public CountersActor(Tally tally, IRedundancyEngine redundancy, IDataPlane dataPlane)
     {
-        _services = services;
-        var tally = services.Tally;
+        (_tally, _redundancy, _dataPlane) = (tally, redundancy, dataPlane);
         Receive<AssociationErrorEvent>(failed => tally.Count("connections", failed.IsInbound ? "refused" : "failed", KindOf(failed.Cause.Message)));
         Receive<ClusterMessages.Unreadable>(message => tally.Count("messages", "unreadable", message.Manifest));
         Receive<DeadLetter>(letter => tally.Count("messages", "undelivered", letter.Message.GetType().Name));
@@ -36,7 +38,8 @@ public sealed class CountersActor : ReceiveActor
         Receive<AdminMessages.GetCounters>(_ => Sender.Tell(Table()));
     }
 
-    public static Props Props(NodeServices services) => Akka.Actor.Props.Create(() => new CountersActor(services));
+    public static Props Props(Tally tally, IRedundancyEngine redundancy, IDataPlane dataPlane) =>
+        Akka.Actor.Props.Create(() => new CountersActor(tally, redundancy, dataPlane));
 
     protected override void PreStart()
     {
@@ -64,13 +67,13 @@ public sealed class CountersActor : ReceiveActor
     private void CountLog(LogEvent logged, string kind)
     {
         if (logged.LogClass?.Namespace?.StartsWith("Akka", StringComparison.Ordinal) == true)
-            _services.Tally.Count("log", kind, logged.Cause is null ? logged.LogClass.Name : $"{logged.LogClass.Name} {logged.Cause.GetType().Name}");
+            _tally.Count("log", kind, logged.Cause is null ? logged.LogClass.Name : $"{logged.LogClass.Name} {logged.Cause.GetType().Name}");
     }
 
     private AdminMessages.CounterTable Table()
     {
-        var adverts = _services.Redundancy.Counters;
-        var traffic = _services.DataPlane.Read();
+        var adverts = _redundancy.Counters;
+        var traffic = _dataPlane.Read();
         AdminMessages.CounterRow[] own =
         [
             new("adverts", "sent", "", adverts.AdvertsSent),
@@ -89,7 +92,7 @@ public sealed class CountersActor : ReceiveActor
             new("clients", "ended", "no request in time", traffic.Frontends.Sum(frontend => frontend.OutcomeOf(SessionOutcome.RequestTimeout))),
             new("clients", "ended", "half a body", traffic.Frontends.Sum(frontend => frontend.HalfBodies)),
             .. Offences.Select((reason, i) => new AdminMessages.CounterRow("clients", "ended", reason, traffic.Frontends.Sum(frontend => frontend.Offences[i]))),
-            .. _services.Tally.Read().Select(counter => new AdminMessages.CounterRow(counter.Area, counter.Kind, counter.Reason, counter.Count)),
+            .. _tally.Read().Select(counter => new AdminMessages.CounterRow(counter.Area, counter.Kind, counter.Reason, counter.Count)),
         ];
         return new AdminMessages.CounterTable(
         [

@@ -35,10 +35,10 @@ public sealed class CertificateActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, NodeServices services, NodeTimings timings)
+    public static Props Props(ServiceSettings settings, CertificateEnd? clusterCertificate, TimeProvider time, NodeTimings timings)
     {
-        var certificates = CertificateEnd.Of(settings).Append<CertificateEnd?>(services.ClusterCertificate).OfType<CertificateEnd>().ToImmutableArray();
-        return Akka.Actor.Props.Create(() => new CertificateActor(certificates, services.Time, timings.CertificateInterval));
+        var certificates = CertificateEnd.Of(settings).Append<CertificateEnd?>(clusterCertificate).OfType<CertificateEnd>().ToImmutableArray();
+        return Akka.Actor.Props.Create(() => new CertificateActor(certificates, time, timings.CertificateInterval));
     }
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Look), Look.Instance, TimeSpan.Zero, _interval);

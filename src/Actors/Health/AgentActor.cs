@@ -17,13 +17,13 @@ public sealed class AgentActor : ReceiveActor
     private readonly string _backend;
     private readonly ServerSettings _server;
     private readonly AgentSettings _agent;
-    private readonly NodeServices _services;
+    private readonly HealthServices _services;
     private readonly CheckStart _start;
     private IScheduledCheck? _running;
     private AgentState _state;
     private bool _isSilent;
 
-    public AgentActor(string backend, ServerSettings server, NodeServices services, CheckStart start)
+    public AgentActor(string backend, ServerSettings server, HealthServices services, CheckStart start)
     {
         (_backend, _server, _services, _start) = (backend, server, services, start);
         _agent = server.Health.Agent ?? throw new ArgumentException($"{backend}/{server.Name} has no agent", nameof(server));
@@ -33,7 +33,7 @@ public sealed class AgentActor : ReceiveActor
     }
 
     /// <param name="start">When questions begin.</param>
-    public static Props Props(string backend, ServerSettings server, NodeServices services, CheckStart start) =>
+    public static Props Props(string backend, ServerSettings server, HealthServices services, CheckStart start) =>
         Akka.Actor.Props.Create(() => new AgentActor(backend, server, services, start));
 
     protected override void PreStart()

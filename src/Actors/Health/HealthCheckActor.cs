@@ -17,7 +17,7 @@ public sealed class HealthCheckActor : ReceiveActor
     private readonly Dictionary<string, ServerCheck> _checks = [];
     private readonly ServerCheck _first;
 
-    public HealthCheckActor(BackendSettings backend, ImmutableArray<Checked> servers, NodeServices services, bool takesSample)
+    public HealthCheckActor(BackendSettings backend, ImmutableArray<Checked> servers, HealthServices services, bool takesSample)
     {
         var log = Context.GetLogger();
         foreach (var (server, start) in servers)
@@ -33,7 +33,7 @@ public sealed class HealthCheckActor : ReceiveActor
 
     /// <param name="servers">At least one.</param>
     /// <param name="takesSample">Only the first server is probed, until a probe fails or <see cref="CheckAll"/> comes.</param>
-    public static Props Props(BackendSettings backend, ImmutableArray<Checked> servers, NodeServices services, bool takesSample = false) =>
+    public static Props Props(BackendSettings backend, ImmutableArray<Checked> servers, HealthServices services, bool takesSample = false) =>
         Akka.Actor.Props.Create(() => new HealthCheckActor(backend, servers, services, takesSample));
 
     protected override void PreStart()

@@ -21,7 +21,7 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
     // What a probe costs, generously: so many first ones must not wait for each other.
     private static readonly TimeSpan SpreadPerCheck = TimeSpan.FromMicroseconds(100);
 
-    private readonly NodeServices _services;
+    private readonly HealthServices _services;
     private readonly NodeTimings _timings;
     private readonly DutyRoster _roster;
     private readonly Dictionary<string, IActorRef> _checks = [];        // by backend
@@ -29,7 +29,7 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
     private readonly ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
     private ServiceSettings _settings;
 
-    public HealthSupervisor(ServiceSettings settings, NodeServices services, NodeTimings timings)
+    public HealthSupervisor(ServiceSettings settings, HealthServices services, NodeTimings timings)
     {
         (_settings, _services, _timings, _roster) = (settings, services, timings, new DutyRoster(settings));
         _trackers = (from backend in settings.Backends
@@ -50,7 +50,7 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, NodeServices services, NodeTimings timings) =>
+    public static Props Props(ServiceSettings settings, HealthServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new HealthSupervisor(settings, services, timings));
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();

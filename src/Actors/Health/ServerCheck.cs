@@ -16,7 +16,7 @@ namespace HaActors.Actors.Health;
 /// on duty is heard. While it probes, its own verdict counts, which is its veto; until there is one, and off duty, that of the others does.
 /// </remarks>
 /// <param name="start">When probes begin.</param>
-internal sealed class ServerCheck(BackendSettings backend, ServerSettings server, CheckStart start, NodeServices services, IActorContext context, ILoggingAdapter log) : IDisposable
+internal sealed class ServerCheck(BackendSettings backend, ServerSettings server, CheckStart start, HealthServices services, IActorContext context, ILoggingAdapter log) : IDisposable
 {
     private readonly CheckSettings _check = backend.CheckOf(server) ?? throw new ArgumentException($"{backend.Name}/{server.Name} has no check", nameof(server));
     private IScheduledCheck? _running;

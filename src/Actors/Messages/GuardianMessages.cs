@@ -23,7 +23,13 @@ public static class GuardianMessages
 
     /// <summary>Answer to <see cref="Reconfigure"/>.</summary>
     /// <param name="Failure">Null: all of it is in force; else what is not.</param>
-    public sealed record Reconfigured(string? Failure) : INodeMessage;
+    public sealed record Reconfigured(string? Failure) : INodeMessage
+    {
+        /// <summary>True if nothing was changed: the previous settings stay active.</summary>
+        public bool IsRefused { get; private init; }
+
+        public static Reconfigured Refused(string reason) => new(reason) { IsRefused = true };
+    }
 
     /// <summary>Releases the addresses, stops accepting, drains; answered by <see cref="StoppedGracefully"/> at the latest after <paramref name="DrainLimit"/> and two seconds.</summary>
     public sealed record StopGracefully(TimeSpan DrainLimit) : INodeMessage;

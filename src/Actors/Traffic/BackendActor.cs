@@ -25,7 +25,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly BackendSettings _backend;
     private readonly NodeSettings _node;
-    private readonly NodeServices _services;
+    private readonly TrafficServices _services;
     private readonly Dictionary<string, HostAddress> _addresses = [];
     private readonly ServerChanges _changes;
     private readonly ServerAdmin _admin;
@@ -38,7 +38,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     private bool _updateWaits;
     private bool _durationsWait;
 
-    public BackendActor(BackendSettings backend, NodeSettings node, NodeServices services, bool isNew)
+    public BackendActor(BackendSettings backend, NodeSettings node, TrafficServices services, bool isNew)
     {
         (_backend, _node, _services, _isNew) = (backend, node, services, isNew);
         (_changes, _admin) = (new ServerChanges(backend, services.Verdicts, services.Time), new ServerAdmin(backend, services));
@@ -57,7 +57,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
 
     /// <param name="node">This node, for <see cref="BackendSettings.PreferLocal"/>.</param>
     /// <param name="isNew">The data plane has no pool of it from an actor system before this one.</param>
-    public static Props Props(BackendSettings backend, NodeSettings node, NodeServices services, bool isNew = false) =>
+    public static Props Props(BackendSettings backend, NodeSettings node, TrafficServices services, bool isNew = false) =>
         Akka.Actor.Props.Create(() => new BackendActor(backend, node, services, isNew));
 
     protected override void PreStart()

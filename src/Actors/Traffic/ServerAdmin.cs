@@ -13,7 +13,7 @@ internal sealed class ServerAdmin
     private readonly string _backend;
     private readonly Dictionary<(string Backend, string Server), AgentState> _agents = [];
 
-    public ServerAdmin(BackendSettings backend, NodeServices services)
+    public ServerAdmin(BackendSettings backend, TrafficServices services)
     {
         (_backend, Overrides) = (backend.Name, services.Overrides.Last);
         var own = backend.Servers.Select(server => new ServerName(backend.Name, server.Name));

@@ -24,7 +24,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private const int ReadingsPerRepeat = 10;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly NodeServices _services;
+    private readonly TrafficServices _services;
     private readonly NodeTimings _timings;
     private readonly Dictionary<string, IActorRef> _backends = [];
     private readonly Dictionary<string, IActorRef> _handlers = [];
@@ -41,7 +41,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private long _killed;
     private int _readings;
 
-    public TrafficSupervisor(ServiceSettings settings, NodeServices services, NodeTimings timings)
+    public TrafficSupervisor(ServiceSettings settings, TrafficServices services, NodeTimings timings)
     {
         (_settings, _services, _timings) = (settings, services, timings);
         _shortages = new ShortageNews(services.Time);
@@ -71,7 +71,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, NodeServices services, NodeTimings timings) =>
+    public static Props Props(ServiceSettings settings, TrafficServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new TrafficSupervisor(settings, services, timings));
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();

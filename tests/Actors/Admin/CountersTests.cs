@@ -12,6 +12,8 @@ namespace HaActors.Actors.Tests.Admin;
 
 public sealed class CountersTests : ActorTest
 {
+    private Props CountersProps => CountersActor.Props(Services.Tally, Services.Redundancy, DataPlane);
+
     private static readonly Address Here = new("akka.tcp", "ha", "10.77.0.11", 4053);
     private static readonly Address There = new("akka.tcp", "ha", "10.77.0.12", 4053);
 
@@ -25,7 +27,7 @@ public sealed class CountersTests : ActorTest
             FramesLost = 3,
         };
 
-        var rows = await RowsAsync(System.ActorOf(CountersActor.Props(Services)), _ => true);
+        var rows = await RowsAsync(System.ActorOf(CountersProps), _ => true);
 
         Assert.Equal(
             [
@@ -42,7 +44,7 @@ public sealed class CountersTests : ActorTest
     {
         DataPlane.LostLogLines = 3;
 
-        Assert.Contains(new("log", "dropped", "lines of sessions", 3), await RowsAsync(System.ActorOf(CountersActor.Props(Services)), _ => true));
+        Assert.Contains(new("log", "dropped", "lines of sessions", 3), await RowsAsync(System.ActorOf(CountersProps), _ => true));
     }
 
     [Fact]
@@ -50,7 +52,7 @@ public sealed class CountersTests : ActorTest
     {
         // Without the check of this class's own system: exceptions cannot be serialized, and these events never leave their node.
         var system = ActorSystem.Create("plain", ConfigurationFactory.ParseString("akka { loglevel = ERROR, stdout-loglevel = ERROR }"));
-        var counters = system.ActorOf(CountersActor.Props(Services));
+        var counters = system.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);
 
         foreach (var cause in new[] { "no greeting within 15 s: 10.77.0.66", "no greeting within 15 s: 10.77.0.67" })
@@ -66,7 +68,7 @@ public sealed class CountersTests : ActorTest
     [Fact]
     public async Task Messages_that_nobody_can_read_are_counted_by_manifest()
     {
-        var counters = System.ActorOf(CountersActor.Props(Services));
+        var counters = System.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);
         var serializer = (Akka.Serialization.SerializerWithStringManifest)System.Serialization.FindSerializerForType(typeof(ClusterMessages.NodeReport));
 
@@ -80,7 +82,7 @@ public sealed class CountersTests : ActorTest
     [Fact]
     public async Task Messages_that_reach_nobody_are_counted_by_type()
     {
-        var counters = System.ActorOf(CountersActor.Props(Services));
+        var counters = System.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);
 
         System.DeadLetters.Tell("lost", ActorRefs.NoSender);
@@ -91,7 +93,7 @@ public sealed class CountersTests : ActorTest
     [Fact]
     public async Task What_the_engine_complains_about_is_counted_and_what_the_product_does_is_not()
     {
-        var counters = System.ActorOf(CountersActor.Props(Services));
+        var counters = System.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);
 
         System.EventStream.Publish(new Warning("elsewhere", typeof(CountersTests), "ours"));

@@ -15,7 +15,7 @@ public sealed class CertificateTests : ActorTest
     {
         var tls = new TlsBindSettings([At("good.pem", 15), At("soon.pem", 13)], [], TlsVersion.Tls12, null, false);
         var settings = Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] };
-        Start(CertificateActor.Props(settings, Services, Timings with { CertificateInterval = TimeSpan.FromMilliseconds(20) }));
+        Start(CertificateActor.Props(settings, null, Services.Time, Timings with { CertificateInterval = TimeSpan.FromMilliseconds(20) }));
 
         for (var day = 0; day < 3; day++)
         {
@@ -29,7 +29,7 @@ public sealed class CertificateTests : ActorTest
     public void Certificate_of_the_cluster_is_told_as_it_was_loaded()
     {
         var loaded = new CertificateEnd("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "a node takes a renewed one when it starts");
-        Start(CertificateActor.Props(Samples.Settings("h1", []), Services with { ClusterCertificate = loaded }, Timings));
+        Start(CertificateActor.Props(Samples.Settings("h1", []), loaded, Services.Time, Timings));
 
         var warned = Expect<EventMessages.Warned>();
         Assert.Equal("h1", warned.Subject);
@@ -40,7 +40,7 @@ public sealed class CertificateTests : ActorTest
     public void All_are_listed_with_their_ends()
     {
         var tls = new TlsBindSettings([At("good.pem", 0) with { NotAfter = new DateTime(2035, 1, 2, 3, 4, 5, DateTimeKind.Utc) }], [], TlsVersion.Tls12, null, false);
-        Start(CertificateActor.Props(Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] }, Services, Timings))
+        Start(CertificateActor.Props(Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] }, null, Services.Time, Timings))
             .Tell(AdminMessages.GetCertificates.Instance);
 
         Assert.Equal(

@@ -120,7 +120,16 @@ public sealed class FakeDataPlane : IDataPlane
     public IReadOnlyList<StickTableInfo> StickTables() =>
         [new StickTableInfo("app", new StickSettings(StickKey.Source, "", 1000, TimeSpan.FromMinutes(30)), Stuck.Count)];
 
-    public DataPlaneCounters Read() =>
+    /// <summary>Runs at the start of each <see cref="Read"/>.</summary>
+    public Action? OnRead { get; set; }
+
+    public DataPlaneCounters Read()
+    {
+        OnRead?.Invoke();
+        return Counters();
+    }
+
+    private DataPlaneCounters Counters() =>
         new([.. Frontends.Keys.Order(StringComparer.Ordinal).Select(name => new FrontendCounters(name, 0, 0, 0, 0, 0) { FullPauses = FullPauses, AcceptPauses = AcceptPauses, FullQueues = FullQueues, QueueSize = 4096, MaxConnections = 2000, Outcomes = Outcomes })],
             [.. Pools.Keys.Union(Servers.Select(server => server.Backend)).Order(StringComparer.Ordinal)
                 .Select(name => new BackendCounters(name, 0) { Servers = Servers.All(server => server.Backend == name) ? Servers : [.. Servers.Where(server => server.Backend == name)] })])

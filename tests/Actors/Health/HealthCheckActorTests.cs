@@ -43,7 +43,7 @@ public sealed class HealthCheckActorTests : ActorTest
     [Fact]
     public void Supervisor_checks_every_server_and_escalates_nothing()
     {
-        Start(HealthSupervisor.Props(Samples.Settings("h1", []), Services, Timings));
+        Start(HealthSupervisor.Props(Samples.Settings("h1", []), Services.Health, Timings));
 
         Expect<HealthMessages.ServerChecked>(result => result.Server == "s1");
         Expect<HealthMessages.ServerChecked>(result => result.Server == "s2");
@@ -118,7 +118,7 @@ public sealed class HealthCheckActorTests : ActorTest
     public void Server_without_a_verdict_of_this_node_is_as_others_found_it()
     {
         var slow = Samples.Backend with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } };
-        var health = Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [slow] }, Services, Timings));
+        var health = Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [slow] }, Services.Health, Timings));
 
         health.Tell(ProbeDutyTests.With("h2:down h3:down", "L4CON"));
         Assert.Equal("h2: L4CON", Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down).Last.Detail);
@@ -169,7 +169,7 @@ public sealed class HealthCheckActorTests : ActorTest
         var other = Samples.Backend with { Name = "other", Check = null, Servers = [tracker] };
         Probes.Set("s2", ProbeCode.L7STS);
 
-        Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, other] }, Services, Timings));
+        Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, other] }, Services.Health, Timings));
 
         var verdict = Expect<HealthMessages.ServerChecked>(verdict => verdict.Backend == "other");
         Assert.Equal(("t1", HealthState.Down, ProbeCode.L7STS), (verdict.Server, verdict.State, verdict.Last.Code));
@@ -183,7 +183,7 @@ public sealed class HealthCheckActorTests : ActorTest
         var starts = new NotedStarts();
 
         Start(HealthSupervisor.Props(
-            Samples.Settings("h1", []) with { Backends = [Samples.Backend with { Check = null, Servers = [.. servers] }] }, Services with { Checks = starts }, Timings));
+            Samples.Settings("h1", []) with { Backends = [Samples.Backend with { Check = null, Servers = [.. servers] }] }, Services.Health with { Checks = starts }, Timings));
 
         await UntilAsync(() => starts.All.Count == 4);
         Assert.Equal([0, 50, 100, 150], starts.All.Select(start => start.Delay.TotalMilliseconds).Order());
@@ -196,7 +196,7 @@ public sealed class HealthCheckActorTests : ActorTest
         var starts = new NotedStarts();
         var other = Samples.Backend with { Name = "other" };
         var settings = Samples.Settings("h1", []) with { Backends = [Samples.Backend, other] };
-        var health = Start(HealthSupervisor.Props(settings, Services with { Checks = starts }, Timings));
+        var health = Start(HealthSupervisor.Props(settings, Services.Health with { Checks = starts }, Timings));
         await UntilAsync(() => starts.All.Count == 4);
 
         var more = other with { Servers = other.Servers.Add(new ServerSettings("s3", "127.0.0.1", 8083, 100, false)) };
@@ -222,7 +222,7 @@ public sealed class HealthCheckActorTests : ActorTest
         var agent = new AgentSettings(null, 9999, TimeSpan.FromMilliseconds(50), "");
         var server = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { Agent = agent } };
         Probes.Agents["s1"] = "up 50%";
-        Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend with { Servers = [server] }] }, Services, Timings));
+        Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend with { Servers = [server] }] }, Services.Health, Timings));
         Assert.Equal(50, Expect<HealthMessages.AgentSaid>().State.Weight);
 
         Probes.Agents["s1"] = "stopped#upgrade";
@@ -237,7 +237,7 @@ public sealed class HealthCheckActorTests : ActorTest
         var server = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { Agent = new AgentSettings(null, 9999, Patience, "") } };
         BackendSettings Of(string backend, string name) => Samples.Backend with { Name = backend, Servers = [server with { Name = name }] };
 
-        var health = Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Of("web-eu", "1"), Of("web", "eu-1")] }, Services with { Checks = starts }, Timings));
+        var health = Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Of("web-eu", "1"), Of("web", "eu-1")] }, Services.Health with { Checks = starts }, Timings));
         await UntilAsync(() => starts.All.Count >= 4);
         health.Tell(new HealthMessages.AgentSaid("web", "eu-1", AgentState.Initial));
 
@@ -250,7 +250,7 @@ public sealed class HealthCheckActorTests : ActorTest
     {
         var starts = new NotedStarts();
 
-        Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, Samples.Backend with { Name = "other" }] }, Services with { Checks = starts }, Timings));
+        Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, Samples.Backend with { Name = "other" }] }, Services.Health with { Checks = starts }, Timings));
 
         await UntilAsync(() => starts.All.Count == 4);
         Assert.Equal([0.25, 0.5, 0.75, 1], starts.All.Select(start => start.Phase).Order());
@@ -258,7 +258,7 @@ public sealed class HealthCheckActorTests : ActorTest
 
     private static HealthCheckActor.DutyChanged Duty(bool isOnDuty, ReliedVerdict? relied) => new("s1", new CheckDuty(isOnDuty, relied));
 
-    private IActorRef StartFirstCheck(BackendSettings backend) => Start(HealthCheckActor.Props(backend, [new(backend.Servers[0], default)], Services));
+    private IActorRef StartFirstCheck(BackendSettings backend) => Start(HealthCheckActor.Props(backend, [new(backend.Servers[0], default)], Services.Health));
 
     /// <summary>Takes down how checks begin, and runs none.</summary>
     private sealed class NotedStarts : ICheckScheduler, IScheduledCheck

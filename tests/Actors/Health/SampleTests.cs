@@ -21,7 +21,7 @@ public sealed class SampleTests : ActorTest
     [Fact]
     public async Task Other_servers_are_probed_when_every_address_has_an_owner()
     {
-        var health = Start(HealthSupervisor.Props(Settings, Services, Patient));
+        var health = Start(HealthSupervisor.Props(Settings, Services.Health, Patient));
         Assert.True(Expect<HealthMessages.ServerChecked>() is { Server: "s0", State: HealthState.Up, IsSample: true });
 
         health.Tell(Pictures.Of(2).Owning("h2", "v1"));
@@ -37,7 +37,7 @@ public sealed class SampleTests : ActorTest
     {
         Probes.Set("s0", ProbeCode.L4CON);
 
-        Start(HealthSupervisor.Props(Settings, Services, Patient));
+        Start(HealthSupervisor.Props(Settings, Services.Health, Patient));
 
         Assert.Equal(HealthState.Up, LastVerdict().State);
     }
@@ -45,7 +45,7 @@ public sealed class SampleTests : ActorTest
     [Fact]
     public void Other_servers_do_not_wait_for_ever_for_an_address_without_owner()
     {
-        Start(HealthSupervisor.Props(Settings, Services, Timings with { SamplesLimit = TimeSpan.FromMilliseconds(50) }));
+        Start(HealthSupervisor.Props(Settings, Services.Health, Timings with { SamplesLimit = TimeSpan.FromMilliseconds(50) }));
 
         Assert.Equal(HealthState.Up, LastVerdict().State);
     }
@@ -54,7 +54,7 @@ public sealed class SampleTests : ActorTest
     public void Checks_that_begin_anew_after_a_fault_take_no_sample()
     {
         var backend = BackendOf(2);
-        var checks = Start(HealthCheckActor.Props(backend, [.. backend.Servers.Select(server => new HealthCheckActor.Checked(server, default))], Services, takesSample: true));
+        var checks = Start(HealthCheckActor.Props(backend, [.. backend.Servers.Select(server => new HealthCheckActor.Checked(server, default))], Services.Health, takesSample: true));
 
         checks.Tell(new ServerCheck.Told("unknown", 0, new CheckReport(HealthState.Up, default)));
 
@@ -71,7 +71,7 @@ public sealed class SampleTests : ActorTest
         if (knowsOne)
             Services.Verdicts.Remember(backend.Servers[0], Passed("s0"));
 
-        Start(HealthSupervisor.Props(Settings with { Vips = Samples.Vips(vips), Backends = [backend] }, Services, Patient));
+        Start(HealthSupervisor.Props(Settings with { Vips = Samples.Vips(vips), Backends = [backend] }, Services.Health, Patient));
 
         Assert.False(Expect<HealthMessages.ServerChecked>(verdict => verdict.Server == "s1").IsSample);
     }
@@ -79,7 +79,7 @@ public sealed class SampleTests : ActorTest
     [Fact]
     public void Sample_does_not_get_the_clients_of_all_the_others()
     {
-        var actor = Start(BackendActor.Props(BackendOf(30), Settings.Node, Services, isNew: true));
+        var actor = Start(BackendActor.Props(BackendOf(30), Settings.Node, Services.Traffic, isNew: true));
 
         actor.Tell(Passed("s0") with { IsSample = true });
         Expect<HealthMessages.BackendChanged>(changed => changed.Servers[0].State == HealthState.Up);
@@ -93,10 +93,10 @@ public sealed class SampleTests : ActorTest
     [Fact]
     public void Sample_does_not_get_them_by_a_reload_either()
     {
-        Start(HealthSupervisor.Props(Settings, Services, Patient));
+        Start(HealthSupervisor.Props(Settings, Services.Health, Patient));
         Expect<HealthMessages.ServerChecked>();
 
-        Start(BackendActor.Props(Settings.Backends[0], Settings.Node, Services));
+        Start(BackendActor.Props(Settings.Backends[0], Settings.Node, Services.Traffic));
 
         Assert.Equal(HealthState.Up, Expect<HealthMessages.BackendChanged>().Servers[0].State);
         Assert.Empty(DataPlane.AllPools);

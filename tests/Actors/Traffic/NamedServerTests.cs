@@ -86,7 +86,7 @@ public sealed class NamedServerTests : ActorTest
     }
 
     private Props Backend(CheckSettings? check, params ServerSettings[] servers) =>
-        BackendActor.Props(Samples.Backend with { Check = check, Servers = servers.Length == 0 ? [Web] : [.. servers] }, Samples.Settings("h1", []).Node, Services);
+        BackendActor.Props(Samples.Backend with { Check = check, Servers = servers.Length == 0 ? [Web] : [.. servers] }, Samples.Settings("h1", []).Node, Services.Traffic);
 
     private Task InUseAsync(string address) => UntilAsync(() =>
         DataPlane.Pools.TryGetValue("app", out var pool) && pool.Servers is [var server] && server.Endpoint.Address.ToString() == address);

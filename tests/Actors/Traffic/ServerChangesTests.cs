@@ -270,7 +270,7 @@ public sealed class ServerChangesTests : ActorTest
         return Start(BackendActor.Props(
             Samples.Backend with { Servers = [first, Samples.Backend.Servers[1]], Notify = notify ?? NotifySettings.None },
             Samples.Settings("h1", []).Node,
-            Services));
+            Services.Traffic));
     }
 
     private async Task<ServerPool> PoolAsync(Func<ServerPool, bool> condition)

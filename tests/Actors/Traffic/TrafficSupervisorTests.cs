@@ -95,7 +95,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     {
         var servers = Samples.Backend.Servers;
         var prepared = Samples.Backend with { Check = null, Servers = [servers[0], servers[1] with { Disabled = true }] };
-        var traffic = Start(TrafficSupervisor.Props(Samples.Settings("h1", []) with { Backends = [prepared] }, Services, Timings));
+        var traffic = Start(TrafficSupervisor.Props(Samples.Settings("h1", []) with { Backends = [prepared] }, Services.Traffic, Timings));
 
         Assert.Equal("s1", Assert.Single((await PoolAsync(pool => !pool.Servers.IsEmpty)).Servers).Name);
         Assert.Equal(AdminState.Maint, Expect<HealthMessages.BackendChanged>().Servers[1].Admin);
@@ -108,7 +108,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     public async Task Server_goes_where_operators_and_the_agent_send_the_one_that_it_tracks()
     {
         var trackers = Samples.Backend with { Name = "app-tls", Check = null, Servers = [.. Samples.Backend.Servers.Select(Tracking)] };
-        var traffic = Start(TrafficSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, trackers] }, Services, Timings));
+        var traffic = Start(TrafficSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, trackers] }, Services.Traffic, Timings));
         traffic.Tell(Checked("s1", HealthState.Up) with { Backend = "app-tls" });
         traffic.Tell(Checked("s2", HealthState.Up) with { Backend = "app-tls" });
         await PoolAsync(pool => pool.Servers.Length == 2, "app-tls");
@@ -271,7 +271,7 @@ public sealed class TrafficSupervisorTests : ActorTest
         Assert.InRange(told, 2, 3);
     }
 
-    private Props Traffic() => TrafficSupervisor.Props(Samples.Settings("h1", []), Services, Timings);
+    private Props Traffic() => TrafficSupervisor.Props(Samples.Settings("h1", []), Services.Traffic, Timings);
 
     private async Task<ServerPool> PoolAsync(Func<ServerPool, bool> condition, string backend = "app")
     {

@@ -1,0 +1,136 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Guardian;
+
+/// <summary>Starts the guardian's children and delivers each message to its subscribers. Runs in the guardian's context.</summary>
+internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> specs, SettingsInForce settings)
+{
+    private readonly Child[] _children = [.. specs.Select(spec => new Child(spec))];
+    private readonly Dictionary<Type, (Child Child, ChildSpec.Subscription? Subscription)[]> _routes = [];
+    private readonly Dictionary<(Type Type, string Subject), object> _states = [];
+    private ReloadMessages.BackendsReplaced? _backendsReplaced;
+
+    /// <summary>Starts the children that are not running and do not wait for a trigger.</summary>
+    public void StartMissing()
+    {
+        foreach (var child in _children.Where(child => child.Ref is null && child.Spec.Trigger is null))
+            Start(child);
+    }
+
+    /// <summary>Delivers the guardian's current message. Returns false if it has no subscriber.</summary>
+    public bool Route(object message)
+    {
+        if (NodeActors.StateSubject(message) is { } subject)
+            _states[(message.GetType(), subject)] = message;
+
+        var routes = RoutesOf(message.GetType());
+        foreach (var (child, subscription) in routes)
+        {
+            if (subscription is not null)
+                Deliver(child, subscription, message);
+            else if (child.Ref is null)
+                Start(child);
+        }
+
+        return routes.Length > 0;
+    }
+
+    /// <summary>The running children that subscribe to <typeparamref name="T"/>.</summary>
+    public IEnumerable<IActorRef> SubscribersOf<T>() => RoutesOf(typeof(T)).Select(route => route.Child.Ref).OfType<IActorRef>();
+
+    /// <summary>Null if the actor is not a running child, for example because a reload is stopping it.</summary>
+    public ChildSpec? SpecOf(IActorRef actor) => Array.Find(_children, child => actor.Equals(child.Ref))?.Spec;
+
+    /// <summary>Stops the children that a reload replaces, after they have processed their mailboxes. Returns them.</summary>
+    public HashSet<IActorRef> StopForReload(bool onlyBackends)
+    {
+        var longest = onlyBackends ? Lifetime.Revision : Lifetime.Topology;
+        var stopping = new HashSet<IActorRef>();
+        foreach (var child in _children)
+        {
+            if (child.Spec.Lifetime > longest || child.Ref is not { } actor)
+                continue;
+            child.Ref = null;
+            actor.Tell(PoisonPill.Instance, context.Self);
+            stopping.Add(actor);
+        }
+
+        return stopping;
+    }
+
+    /// <summary>Completes a reload: informs the children that survived it and starts the others.</summary>
+    public void StartRevision(ServiceSettings next, ImmutableHashSet<string>? changedBackends)
+    {
+        _backendsReplaced = changedBackends is null ? null : new ReloadMessages.BackendsReplaced(next, changedBackends);
+        foreach (var (key, state) in _states)
+        {
+            if (changedBackends is null || (state is IBackendMessage { Backend: var backend } && changedBackends.Contains(backend)))
+                _states.Remove(key);
+        }
+
+        foreach (var child in _children)
+            SendBackends(child);
+        StartMissing();
+    }
+
+    /// <summary>Records that a child has stopped outside a reload.</summary>
+    public void OnStopped(ChildSpec spec) => Find(spec.Name).Ref = null;
+
+    /// <summary>Starts a failed child if it has stopped, and replays the current states to it.</summary>
+    public void Recover(string name)
+    {
+        var child = Find(name);
+        if (child.Ref is null)
+            Start(child);
+        else
+            SendBackends(child); // Akka restarts an actor with the settings of its first start.
+
+        foreach (var state in _states.Values)
+        {
+            foreach (var subscription in child.Spec.Subscriptions.Where(each => each.Message.IsInstanceOfType(state)))
+                Deliver(child, subscription, state);
+        }
+    }
+
+    private Child Find(string name) => _children.Single(child => child.Spec.Name == name);
+
+    private void Start(Child child) => child.Ref = context.Watch(context.ActorOf(child.Spec.Props(settings.Current), child.Spec.Name));
+
+    private void SendBackends(Child child)
+    {
+        if (_backendsReplaced is not null && child.Spec.FollowsBackends)
+            child.Ref?.Tell(_backendsReplaced, context.Self);
+    }
+
+    private void Deliver(Child child, ChildSpec.Subscription subscription, object message) =>
+        child.Ref?.Tell(subscription.Convert?.Invoke(message) ?? message, subscription.KeepsSender ? context.Sender : context.Self);
+
+    // A route without a subscription is the child's trigger.
+    private (Child Child, ChildSpec.Subscription? Subscription)[] RoutesOf(Type type)
+    {
+        if (_routes.TryGetValue(type, out var known))
+            return known;
+
+        var routes = new List<(Child, ChildSpec.Subscription?)>();
+        foreach (var child in _children)
+        {
+            if (child.Spec.Trigger == type)
+                routes.Add((child, null));
+            if (child.Spec.Subscriptions.FirstOrDefault(each => type.IsAssignableTo(each.Message)) is { } subscription)
+                routes.Add((child, subscription));
+        }
+
+        return _routes[type] = [.. routes];
+    }
+
+    private sealed class Child(ChildSpec spec)
+    {
+        public ChildSpec Spec => spec;
+
+        /// <summary>Null while the child is not running.</summary>
+        public IActorRef? Ref { get; set; }
+    }
+}

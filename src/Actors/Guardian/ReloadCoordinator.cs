@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Guardian;
+
+/// <summary>
+/// Runs the start and the reloads of the guardian's children, in the guardian's context. A reload stops the children that it affects,
+/// activates the new settings, starts those children again and replies when every listener has been tried. The redundancy engine and the
+/// data plane keep serving throughout.
+/// </summary>
+/// <param name="activate">Adapts whatever outlives the actors to the next settings: (previous, next, changed backends or null).</param>
+internal sealed class ReloadCoordinator(
+    ChildRouter children, SettingsInForce settings, Action<ServiceSettings, ServiceSettings, ImmutableHashSet<string>?> activate)
+{
+    private readonly List<IActorRef> _startRequesters = [];
+    private GuardianMessages.StartResult? _startResult;
+    private IActorRef? _requester;
+    private ImmutableHashSet<string>? _changedBackends; // Null unless only backends have changed.
+    private HashSet<IActorRef> _stopping = [];
+    private HashSet<IActorRef> _awaited = [];
+
+    /// <summary>True while a reload waits for actors of the previous revision to stop.</summary>
+    public bool IsReplacingChildren => _awaited.Count > 0;
+
+    /// <summary>Set when a graceful stop has begun; reloads are refused from then on.</summary>
+    public bool IsShuttingDown { get; set; }
+
+    /// <summary>Starts the children. A reload that the previous guardian accepted but did not complete takes effect now.</summary>
+    public void Start() => StartRevision();
+
+    public void OnReconfigure(ServiceSettings next, IActorRef requester)
+    {
+        if (IsShuttingDown || _requester is not null)
+        {
+            requester.Tell(GuardianMessages.Reconfigured.Refused(IsShuttingDown ? "the node is stopping" : "another reload is under way"));
+            return;
+        }
+
+        (_requester, _startResult, settings.Pending) = (requester, null, next);
+        _changedBackends = next.Revision == settings.Current.Revision + 1 ? next.ChangedBackends : null;
+        _stopping = children.StopForReload(onlyBackends: _changedBackends is not null);
+        _awaited = [.. _stopping];
+        if (_changedBackends is not null)
+        {
+            _awaited.UnionWith(children.SubscribersOf<ReloadMessages.EndBackends>());
+            children.Route(new ReloadMessages.EndBackends(_changedBackends));
+        }
+
+        if (_awaited.Count == 0)
+            StartRevision();
+    }
+
+    /// <summary>Handles a child that has stopped, or has stopped the actors of the changed backends. False if it was not awaited.</summary>
+    public bool OnStopped(IActorRef child)
+    {
+        if (!_awaited.Remove(child))
+            return false;
+        if (_awaited.Count == 0)
+            StartRevision();
+        return true;
+    }
+
+    /// <summary>True if a message describes the previous revision. It may refer to removed objects, and the new actors will report again.</summary>
+    public bool IsOutdated(object message, IActorRef sender) =>
+        _stopping.Contains(sender)
+        || message is TrafficMessages.ListenersReady
+        || (message is IBackendMessage report && _changedBackends?.Contains(report.Backend) == true);
+
+    public void OnListenersReady(TrafficMessages.ListenersReady ready)
+    {
+        _startResult = new GuardianMessages.StartResult(ready.Failures.IsEmpty ? null : string.Join("; ", ready.Failures));
+        foreach (var requester in _startRequesters)
+            requester.Tell(_startResult);
+
+        _startRequesters.Clear();
+        _requester?.Tell(new GuardianMessages.Reconfigured(_startResult.Failure));
+        _requester = null;
+    }
+
+    public void OnGetStartResult(IActorRef requester)
+    {
+        if (_startResult is null)
+            _startRequesters.Add(requester);
+        else
+            requester.Tell(_startResult);
+    }
+
+    private void StartRevision()
+    {
+        if (settings.Pending is { } next)
+        {
+            var previous = settings.Current;
+            // Set first: if activation throws, the restarted guardian must not fail in the same way forever.
+            (settings.Current, settings.Pending) = (next, null);
+            activate(previous, next, _changedBackends);
+        }
+
+        children.StartRevision(settings.Current, _changedBackends);
+    }
+}

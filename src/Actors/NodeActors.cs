@@ -1,0 +1,161 @@
+using HaActors.Actors.Admin;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Events;
+using HaActors.Actors.Guardian;
+using HaActors.Actors.Health;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Traffic;
+using HaActors.Actors.Vip;
+
+namespace HaActors.Actors;
+
+/// <summary>
+/// The wiring of a node: each child of the guardian with its dependencies, its lifetime and the messages it receives. A child publishes
+/// a message by sending it to its parent. Other nodes address children by name, so a released name must not change.
+/// </summary>
+internal static class NodeActors
+{
+    /// <summary>The children, in the order in which they start and receive a message.</summary>
+    public static IEnumerable<ChildSpec> Children(SettingsInForce active, NodeServices services, NodeTimings timings)
+    {
+        yield return new ChildSpec("events", Lifetime.Node, settings => EventLogActor.Props(settings.Node.Name, services.Time, services.News))
+            .Answers<IEventQuery>()
+            .Receives<ClusterPicture>()
+            .Receives<GossipMessages.PlanMade>()
+            .Receives<VipMessages.VipStateChanged>()
+            .Receives<VipMessages.VipRemarked>()
+            .Receives<TrackMessages.TrackChanged>()
+            .Receives<HealthMessages.BackendChanged>()
+            .Receives<TrafficMessages.FrontendRemarked>()
+            .Receives<EventMessages.NotifyFailed>()
+            .Receives<EventMessages.Warned>()
+            .Receives<EventMessages.Ordered>();
+
+        yield return new ChildSpec("notify", Lifetime.Node, _ => NotifyActor.Props(services.Notify));
+
+        yield return new ChildSpec("traffic", Lifetime.Topology, settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
+            .Critical()
+            .Answers<ISessionQuery>()
+            .Receives<HealthMessages.ServerChecked>()
+            .Receives<HealthMessages.AgentSaid>()
+            .Receives<OverrideTable>()
+            .Receives<TrafficMessages.StopAccepting>()
+            .Receives<TrafficMessages.DrainSessions>()
+            .Receives<ReloadMessages.EndBackends>();
+
+        yield return new ChildSpec("health", Lifetime.Topology, settings => HealthSupervisor.Props(settings, services.Health, timings))
+            .Critical()
+            .Receives<ClusterPicture>()
+            .Receives<HealthMessages.TrafficErrors>()
+            .Receives<ReloadMessages.EndBackends>();
+
+        yield return new ChildSpec("vips", Lifetime.Topology, settings => VipSupervisor.Props(settings, services, timings))
+            .Critical()
+            .Receives<ClusterPicture>()
+            .Receives<VipMessages.NodeDisconnected>()
+            .Receives<VipMessages.ReleaseVips>()
+            .Receives<HandoverMessages.EndKeptConnections>();
+
+        yield return new ChildSpec("gossip", Lifetime.Topology, settings => GossipActor.Props(settings, services, timings))
+            .Critical()
+            .Answers<IPictureQuery>()
+            .Receives<NodeView>()
+            .Receives<GossipMessages.NodeGone>()
+            .Receives<GossipMessages.NodeStops>()
+            .Receives<GossipMessages.PlanMade>()
+            .Receives<VipMessages.VipStateChanged>()
+            .Receives<SpreadMessages.SeatsChanged>()
+            .Receives<TrackMessages.TrackChanged>()
+            .Receives<HealthMessages.BackendChanged>()
+            .Receives<TrafficMessages.NodeTraffic>();
+
+        yield return new ChildSpec(
+                "planner", Lifetime.Topology, settings => PlannerActor.Props(settings, timings, services.Time, services.Outside))
+            .Critical()
+            .Answers<IPlannerQuery>()
+            .Receives<ClusterPicture>()
+            .Receives<SpreadMessages.SlotsDealt>();
+
+        // If it started earlier, the first report after a reload would claim that this node owns nothing.
+        yield return new ChildSpec("cluster-watch", Lifetime.Topology, _ => ClusterWatchActor.Props(timings.NamesakesAfter))
+            .Critical()
+            .IgnoresBackends()
+            .StartsOn<VipMessages.VipsKnown>();
+
+        yield return new ChildSpec("admin", Lifetime.Topology, settings => AdminActor.Props(settings, services.Time))
+            .Answers<ITableQuery>()
+            .Receives<ClusterPicture>()
+            .Receives<GossipMessages.QuietPicture>(quiet => quiet.Picture)
+            .Receives<VipMessages.VipStateChanged>()
+            .Receives<SpreadMessages.SlotsDealt>()
+            .Receives<TrackMessages.TrackChanged>()
+            .Receives<HealthMessages.BackendChanged>()
+            .Receives<TrafficMessages.BackendTraffic>()
+            .Receives<TrafficMessages.AllCountersRead>()
+            .Receives<TrafficMessages.ClusterTraffic>();
+
+        yield return new ChildSpec("traffic-gossip", Lifetime.Revision, settings => TrafficGossipActor.Props(settings, services, timings))
+            .Answers<IOverrideQuery>()
+            .Receives<ClusterPicture>();
+
+        yield return new ChildSpec(
+                "traffic-totals",
+                Lifetime.Revision,
+                settings => TrafficTotalsActor.Props(settings, services.Sessions, services.DataPlane, services.Began, services.Time, timings))
+            .Receives<ClusterPicture>()
+            .Receives<TrafficMessages.BackendTraffic>()
+            .Receives<TrafficMessages.AllCountersRead>();
+
+        yield return new ChildSpec("stick-gossip", Lifetime.Revision, settings => StickGossipActor.Props(services, timings.Sparing(settings)))
+            .Answers<IStickQuery>()
+            .Receives<ClusterPicture>();
+
+        yield return new ChildSpec(
+                "limits", Lifetime.Revision, settings => LimitActor.Props(settings.Node.Name, services, timings.Sparing(settings)))
+            .Answers<ILimitQuery>()
+            .Receives<ClusterPicture>();
+
+        yield return new ChildSpec("bans", Lifetime.Revision, settings => BanActor.Props(settings, services, timings))
+            .Answers<IBanQuery>()
+            .Receives<ClusterPicture>()
+            .Receives<TrafficMessages.BanClient>();
+
+        yield return new ChildSpec(
+                "counters", Lifetime.Revision, _ => CountersActor.Props(services.Tally, services.Redundancy, services.DataPlane))
+            .Answers<ICounterQuery>();
+
+        yield return new ChildSpec(
+                "certificates",
+                Lifetime.Revision,
+                settings => CertificateActor.Props(settings, services.ClusterCertificate, services.Time, timings))
+            .Answers<ICertificateQuery>();
+
+        yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));
+
+        yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, timings))
+            .Critical()
+            .Answers<GuardianMessages.StopGracefully>()
+            .Receives<VipMessages.VipsReleased>()
+            .Receives<TrafficMessages.SessionsDrained>()
+            .Receives<HandoverMessages.KeptConnectionsEnded>();
+    }
+
+    /// <summary>
+    /// For a message that reports a current state, the subject of that state; otherwise null. The latest message of each type and subject
+    /// is replayed to a child that restarts after a fault.
+    /// </summary>
+    public static string? StateSubject(object message) => message switch
+    {
+        ClusterPicture => "",
+        VipMessages.VipStateChanged changed => changed.Vip,
+        SpreadMessages.SlotsDealt dealt => dealt.Vip,
+        TrackMessages.TrackChanged changed => changed.State.Name,
+        HealthMessages.BackendChanged changed => changed.Backend,
+        _ => null,
+    };
+
+    /// <summary>
+    /// True if a message is delivered even though a reload is stopping its sender, because the sender's successor will not repeat it.
+    /// </summary>
+    public static bool IsSentOnce(object message) => message is VipMessages.VipRemarked or TrafficMessages.FrontendRemarked or OverrideTable;
+}
