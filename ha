@@ -20,8 +20,8 @@ usage: ./ha COMMAND
   format [--check]          source formatting
 
 environment:
-  HaHocon=nuget|embedded, HaPetabridge=nuget|embedded
-                            take the package or its stand-in instead of asking the registry (CONTRIBUTING.md, "Stand-ins")
+  HaHocon=nuget, HaPetabridge=nuget
+                            build with the package instead of its stand-in, the default (CONTRIBUTING.md, "Stand-ins")
   HA_PACKAGE_SOURCE=FOLDER  one more package source
 TEXT
 }
@@ -75,53 +75,25 @@ need_debian() {
     fi
 }
 
-# Where Hocon and Petabridge.Cmd come from: asked once of the registry, then remembered in artifacts/.
+# Every machine builds the same program, with the stand-ins, unless the caller opts in to a package.
 choose_packages() {
-    [ -n "${HA_PACKAGE_SOURCE:-}" ] && export RestoreAdditionalProjectSources=$HA_PACKAGE_SOURCE
-    local name memory=$artifacts/stand-ins
+    [ -z "${HA_PACKAGE_SOURCE:-}" ] || export RestoreAdditionalProjectSources=$HA_PACKAGE_SOURCE
+    export HaHocon=${HaHocon:-embedded} HaPetabridge=${HaPetabridge:-embedded}
+    local name
     for name in HaHocon HaPetabridge; do
-        case ${!name:-} in '' | nuget | embedded) ;; *) die "$name = ${!name}: must be nuget or embedded" ;; esac
+        case ${!name} in
+        embedded) ;;
+        nuget) say "$name=nuget: building with the package, which CI does not test" ;;
+        *) die "$name = ${!name}: must be nuget or embedded" ;;
+        esac
     done
-    if [ -z "${HaHocon:-}" ] || [ -z "${HaPetabridge:-}" ]; then
-        if [ ! -f "$memory" ]; then
-            say "asking the package registry for Hocon and Petabridge.Cmd"
-            local hocon=nuget petabridge=nuget
-            serves Hocon.Configuration || hocon=embedded
-            serves Petabridge.Cmd.Host Petabridge.Cmd.Cluster || petabridge=embedded
-            mkdir -p "$artifacts"
-            printf ': "${HaHocon:=%s}" "${HaPetabridge:=%s}"\n' "$hocon" "$petabridge" >"$memory"
-        fi
-        # shellcheck disable=SC1090
-        . "$memory"
-    fi
-    export HaHocon HaPetabridge
-    say "Hocon: $HaHocon, Petabridge.Cmd: $HaPetabridge"
-}
-
-# serves PACKAGE...: whether the registry itself has them, at our versions; the machine's package cache must not answer for it.
-serves() {
-    local folder status=0 package
-    folder=$(mktemp -d)
-    {
-        echo '<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>'
-        echo "<Import Project=\"$root/Directory.Packages.props\" /><ItemGroup>"
-        for package in "$@"; do echo "<PackageReference Include=\"$package\" />"; done
-        echo '</ItemGroup></Project>'
-    } >"$folder/probe.csproj"
-    timeout 180 dotnet restore "$folder/probe.csproj" --packages "$folder/packages" >"$folder/log" 2>&1 </dev/null || status=1
-    rm -rf "$folder"
-    return "$status"
 }
 
 build_programs() {
     need_sdk
     choose_packages
     publish src/Host haactors
-    publish embedded/pbm pbm
-    if [ "$HaPetabridge" = nuget ]; then
-        rm -rf "$artifacts/bin/pbm"
-        dotnet tool install pbm --tool-path "$artifacts/bin" >&2 || die "the pbm tool of Petabridge.Cmd could not be installed"
-    fi
+    publish src/Pbm pbm
 }
 
 # publish PROJECT PROGRAM: into artifacts/app/PROGRAM, with a link from artifacts/bin.
@@ -153,8 +125,9 @@ build_earlier() {
     mkdir -p "$artifacts/earlier"
     tree=$(mktemp -d "$artifacts/earlier/tree.XXXXXX")
     git archive "$commit" | tar -x -C "$tree"
-    # It asks the registry itself which packages it can have, as it does on the machines of a site.
-    env -u HaPackages -u HaHocon -u HaPetabridge -u HaAkkaVersion "$tree/ha" build </dev/null || { rm -rf "$tree"; die "commit $earlier could not be built"; }
+    # Earlier versions prefer the packages wherever a registry serves them, but were tested only with their stand-ins.
+    env -u HA_PACKAGES -u HaAkkaVersion HaPackages=embedded HaHocon=embedded HaPetabridge=embedded "$tree/ha" build </dev/null \
+        || { rm -rf "$tree"; die "commit $earlier could not be built"; }
     mkdir "$folder"
     mv "$tree/artifacts/app" "$tree/artifacts/bin" "$folder"
     rm -rf "$tree"

@@ -1,8 +1,6 @@
 # Sourced by ./ha package: a Debian package that needs nothing but Debian, and the same files as a tar.gz for other distributions; or .NET tools.
 number=$(sed -n 's/.*<Version>\(.*\)<\/Version>.*/\1/p' Directory.Build.props)
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
-# The client in the packages is ours, and speaks to our side of Petabridge.Cmd.
-HaPetabridge=embedded
 
 if [ "${2:-}" = tool ]; then
     need_sdk
@@ -11,7 +9,7 @@ if [ "${2:-}" = tool ]; then
     mkdir -p "$folder"
     rm -f "$folder"/*.nupkg
     log=$(mktemp)
-    for project in src/Host embedded/pbm; do
+    for project in src/Host src/Pbm; do
         # NuGet leaves out what follows a +, so the time of the commit is a fourth number.
         patiently "packing $project" "$log" dotnet pack "$project" -c Release -p:HaTool=true -p:PackageVersion="$number.$SOURCE_DATE_EPOCH" -o "$folder" -v quiet \
             || { cat "$log" >&2; die "packing $project failed"; }
@@ -49,7 +47,7 @@ publish_whole() {
     patiently "compiling $1 for $runtime" "$log" dotnet publish "$@" -c Release -r "$runtime" -o "$files" -v quiet \
         || { cat "$log" >&2; die "compiling $1 failed"; }
 }
-publish_whole embedded/pbm --self-contained true -p:PublishReadyToRun=true
+publish_whole src/Pbm --self-contained true -p:PublishReadyToRun=true
 # The two share the runtime as the node has it, with a part of it in its image (src/Host/Precompiled.props).
 rm "$files"/System.*.dll "$files"/netstandard.dll
 publish_whole src/Host -p:HaReadyToRun=true

@@ -6,7 +6,7 @@ using HaActors.Host.Import.Haproxy;
 using HaActors.Host.Import.Hfm;
 using HaActors.Host.Import.Keepalived;
 using HaActors.Host.Peers;
-using Petabridge.Cmd.Wire;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Bench.Fuzz;
 

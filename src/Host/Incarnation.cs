@@ -8,6 +8,7 @@ using HaActors.Actors;
 using HaActors.Actors.Messages;
 using HaActors.Host.Commands;
 using HaActors.Host.Config;
+using HaActors.Host.Management;
 using HaActors.Host.Peers;
 using HaActors.Host.Petabridge;
 using HaActors.Host.Timers;
@@ -48,6 +49,9 @@ internal sealed class Incarnation
     /// <summary>Answers operators for as long as the incarnation lasts.</summary>
     public NodeConsole Console { get; }
 
+    /// <summary>The target of management commands.</summary>
+    public ManagedNode Managed => new(Console, _system);
+
     /// <summary>Ends when the actor system has ended, for whatever reason.</summary>
     public Task Ended => _system.WhenTerminated;
 
@@ -67,8 +71,9 @@ internal sealed class Incarnation
         (system.Scheduler as SleepingScheduler)?.ClusterPace.Follow(() => cluster.State);
         var guardian = system.ActorOf(NodeGuardian.Props(reloader.InForce, services, new NodeTimings()), GuardianName);
         var console = new NodeConsole(guardian, CommandLimit, reloader);
-        Management.Start(system, console);
         var incarnation = new Incarnation(system, guardian, console, reloader.InForce);
+        if (settings.Admin.Petabridge is { } petabridge)
+            PetabridgeAdapter.Start(incarnation.Managed, Palettes.All, petabridge.Level);
         Strangers.Current.Told += incarnation.Warn;
         _ = incarnation.Ended.ContinueWith(_ => Strangers.Current.Told -= incarnation.Warn, TaskScheduler.Default);
         return incarnation;

@@ -3,6 +3,7 @@ using HaActors.Host.Config;
 using HaActors.Host.Haproxy;
 using HaActors.Host.Http;
 using HaActors.Host.Logging;
+using HaActors.Host.Management;
 using HaActors.Host.Peers;
 
 namespace HaActors.Host;
@@ -37,6 +38,9 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         using var socket = OpenHaproxySocket(errors);
         if (socket is null)
             return ExitStatus.StartFailed;
+        using var pbm = OpenPbm(errors);
+        if (pbm is null)
+            return ExitStatus.StartFailed;
         // No cluster hears of a node whose pages have no place.
         await using var pages = new StatusPages(Settings.Admin.Http, Settings.Services.Node.Name, services.Tally);
         Incarnation incarnation;
@@ -51,6 +55,7 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
             return ExitStatus.BadConfiguration;
         }
 
+        pbm.Serve(incarnation.Managed);
         var started = incarnation.StartFailureAsync(StartLimit);
         _ = SearchAsync(incarnation, wasRemoved: false);
         await Task.WhenAny(started, signals.StopRequested);
@@ -80,6 +85,7 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
 
             incarnation = next;
             Serve(next);
+            pbm.Serve(next.Managed);
             pages.Console = socket.Console = next.Console;
         }
 
@@ -93,6 +99,20 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         try
         {
             return HaproxySocket.Start(Settings.Admin.HaproxySocket, Settings.Services.Node.Name, services.Tally);
+        }
+        catch (IOException e)
+        {
+            errors.WriteLine($"haactors: {e.Message}");
+            return null;
+        }
+    }
+
+    /// <summary>Returns null after reporting that the port is not available.</summary>
+    private PbmServer? OpenPbm(TextWriter errors)
+    {
+        try
+        {
+            return new PbmServer(Settings.Admin.Pbm, Palettes.All);
         }
         catch (IOException e)
         {

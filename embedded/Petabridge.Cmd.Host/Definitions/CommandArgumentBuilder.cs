@@ -1,69 +1,28 @@
+using HaActors.PbmProtocol;
+
 namespace Petabridge.Cmd;
 
-/// <summary>Describes one argument inside CommandDefinitionBuilder.WithArgument.</summary>
+/// <summary>Describes one argument. The name of this type in the package is unknown: callers must leave it to inference.</summary>
 public sealed class CommandArgumentBuilder
 {
-    private readonly List<string> _switches = [];
-    private readonly List<string> _values = [];
-    private string _name = "";
-    private string _description = "";
-    private bool _mandatory;
-    private bool _multiple;
-
     internal CommandArgumentBuilder()
     {
     }
 
-    /// <param name="name">The key in CommandDefinition.ArgumentsByName.</param>
-    public CommandArgumentBuilder WithName(string name)
+    internal ArgumentHelp Help { get; private set; } = new("", "", [], Mandatory: false, Multiple: false, []);
+
+    public CommandArgumentBuilder WithName(string name) => With(Help with { Name = name });
+
+    public CommandArgumentBuilder WithDescription(string description) => With(Help with { Description = description });
+
+    /// <summary>Adds one spelling, with its dash.</summary>
+    public CommandArgumentBuilder WithSwitch(string @switch) => With(Help with { Switches = [.. Help.Switches, @switch] });
+
+    public CommandArgumentBuilder IsMandatory(bool mandatory) => With(Help with { Mandatory = mandatory });
+
+    private CommandArgumentBuilder With(ArgumentHelp help)
     {
-        _name = name;
+        Help = help;
         return this;
-    }
-
-    public CommandArgumentBuilder WithDescription(string description)
-    {
-        _description = description;
-        return this;
-    }
-
-    /// <summary>Adds one way to write the argument, dashes included.</summary>
-    public CommandArgumentBuilder WithSwitch(string @switch)
-    {
-        _switches.Add(@switch);
-        return this;
-    }
-
-    /// <summary>A mandatory argument must be given; others may be left out, which is the default.</summary>
-    public CommandArgumentBuilder IsMandatory(bool mandatory)
-    {
-        _mandatory = mandatory;
-        return this;
-    }
-
-    /// <summary>Whether the argument may be given more than once; no by default.</summary>
-    public CommandArgumentBuilder AllowMultiple(bool allowMultiple)
-    {
-        _multiple = allowMultiple;
-        return this;
-    }
-
-    /// <summary>Adds a value that a prompt proposes.</summary>
-    public CommandArgumentBuilder WithDefaultValue(string value) => WithDefaultValues(value);
-
-    public CommandArgumentBuilder WithDefaultValues(params string[] values)
-    {
-        _values.AddRange(values);
-        return this;
-    }
-
-    /// <exception cref="ArgumentException">The name or every switch is missing.</exception>
-    internal CommandArgument Build()
-    {
-        if (_name.Length == 0)
-            throw new ArgumentException("an argument needs a name");
-        if (_switches.Count == 0)
-            throw new ArgumentException($"argument {_name} needs a switch");
-        return new CommandArgument(_name, _description, _switches.ToArray(), _mandatory, _multiple, _values.ToArray());
     }
 }

@@ -7,13 +7,8 @@ public abstract class CommandPaletteHandler
 {
     protected CommandPaletteHandler(CommandPalette palette) => Palette = palette;
 
-    /// <summary>Makes the actor, a CommandHandlerActor, that carries out a connection's commands. Read after OnRegister.</summary>
+    /// <summary>Makes the actor, a CommandHandlerActor, that carries out a connection's commands.</summary>
     public abstract Props HandlerProps { get; }
 
     internal CommandPalette Palette { get; }
-
-    /// <summary>Called when the palette is registered, before the first client can use it.</summary>
-    public virtual void OnRegister(PetabridgeCmd plugin)
-    {
-    }
 }

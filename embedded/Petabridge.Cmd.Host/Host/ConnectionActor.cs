@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
-using Petabridge.Cmd.Wire;
+using HaActors.PbmProtocol;
 
 namespace Petabridge.Cmd.Host;
 
@@ -15,12 +15,11 @@ internal sealed class ConnectionActor : ReceiveActor
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(30);
 
     /// <summary>Messages waiting to be written. Chosen: a client that is so far behind a stream has stopped reading.</summary>
-    private const int BacklogLimit = 1024;
+    private const int BacklogLimit = 4000;
 
     private readonly FrameStream _stream;
-    private readonly Socket _socket;
     private readonly IReadOnlyDictionary<string, CommandPaletteHandler> _handlers;
-    private readonly Rights _rights;
+    private readonly PaletteHelp[] _help;
     private readonly Queue<WireMessage> _backlog = [];
     private readonly CancellationTokenSource _stopped = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -29,15 +28,16 @@ internal sealed class ConnectionActor : ReceiveActor
     // state    | request            | final piece | write done | client gone, idle, protocol broken
     // Waiting  | run it -> Running  | -           | next piece | stop
     // Running  | protocol broken    | -> Waiting  | next piece | stop (idle: no limit)
-    public ConnectionActor(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers, Rights rights)
+    public ConnectionActor(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers)
     {
         _stream = new FrameStream(socket);
-        (_socket, _handlers, _rights) = (socket, handlers, rights);
+        _handlers = handlers;
+        _help = [.. handlers.Values.Select(handler => handler.Palette.Help)];
         Waiting();
     }
 
-    public static Props Props(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers, Rights rights) =>
-        Akka.Actor.Props.Create(() => new ConnectionActor(socket, handlers, rights));
+    public static Props Props(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers) =>
+        Akka.Actor.Props.Create(() => new ConnectionActor(socket, handlers));
 
     protected override void PreStart() => ReadNext();
 
@@ -63,11 +63,6 @@ internal sealed class ConnectionActor : ReceiveActor
         Context.SetReceiveTimeout(null);
         Receive<Request>(_ => Leave("sent a request before the last one was answered"));
         Receive<CommandResponse>(Relay);
-        Receive<IEnumerable<CommandResponse>>(pieces =>
-        {
-            foreach (var piece in pieces)
-                Relay(piece);
-        });
         Receive<Terminated>(_ => Answer("the command's handler stopped", final: true, AnswerKind.Failed));
         Always();
     }
@@ -87,7 +82,7 @@ internal sealed class ConnectionActor : ReceiveActor
     private void SendPalettes()
     {
         ReadNext();
-        Write(new Palettes(_handlers.Values.Select(handler => PaletteHelpOf.Palette(handler.Palette)).ToArray()));
+        Write(new Palettes(_help));
     }
 
     private void Run(RunCommand run)
@@ -95,30 +90,17 @@ internal sealed class ConnectionActor : ReceiveActor
         ReadNext();
         Become(Running);
         Context.Parent.Tell(Busy.Instance);
-        if (!_handlers.TryGetValue(run.Palette, out var handler))
-        {
-            Answer($"there is no palette '{run.Palette}'; there are: {CommandCheck.List(_handlers.Keys)}", final: true, AnswerKind.Usage);
-            return;
-        }
-
-        var command = new Command(run.Palette, run.Command, run.Arguments.Chunk(2).Select(pair => Tuple.Create(pair[0], pair.ElementAtOrDefault(1) ?? "")));
-        if (CommandCheck.FindFault(handler.Palette, command) is { } fault)
+        if (CommandSyntax.Validate(_help, run) is { } fault)
         {
             Answer(fault, final: true, AnswerKind.Usage);
-            return;
-        }
-
-        if (_rights.Refusal(_socket, run.Palette, run.Command) is { } refusal)
-        {
-            Answer(refusal, final: true, AnswerKind.Failed);
             return;
         }
 
         var name = Uri.EscapeDataString(run.Palette);
         var actor = Context.Child(name);
         if (actor.IsNobody())
-            actor = Context.Watch(Context.ActorOf(handler.HandlerProps, name));
-        actor.Tell(command);
+            actor = Context.Watch(Context.ActorOf(_handlers[run.Palette].HandlerProps, name));
+        actor.Tell(new Command(run));
     }
 
     private void Relay(CommandResponse piece) =>

@@ -1,12 +1,12 @@
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
-using Petabridge.Cmd.Wire;
+using HaActors.PbmProtocol;
 
 namespace Petabridge.Cmd.Host;
 
 /// <summary>
-/// One for each door of a PetabridgeCmd that was started. Owns it and a ConnectionActor for each client. Nobody keeps others out by being silent:
+/// One for each PetabridgeCmd that was started. Owns its socket and a ConnectionActor for each client. Nobody keeps others out by being silent:
 /// when all places are taken, whoever has waited longest without a request gives way.
 /// </summary>
 internal sealed class ListenerActor : ReceiveActor, IWithTimers
@@ -14,29 +14,24 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
     /// <summary>Clients at a time. Chosen: people and scripts of one site; each costs a socket and a few actors.</summary>
     private const int ConnectionLimit = 32;
 
-    /// <summary>So many of them for accounts that may not do everything, where the kernel tells at once who comes; the rest is kept for those who may.</summary>
-    private const int GuestLimit = 24;
-
     /// <summary>After a failed accept, for one because descriptors have run out.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Between two log lines about clients that were turned away; they come as fast as somebody likes.</summary>
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Door _door;
+    private readonly Socket _socket;
     private readonly IReadOnlyDictionary<string, CommandPaletteHandler> _handlers;
-    private readonly Rights _rights;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
     /// <summary>Clients that have asked for nothing, or have had their answer, those of the longest wait first.</summary>
     private readonly List<IActorRef> _waiting = [];
-    private readonly HashSet<IActorRef> _guests = [];
     private long? _reported;
     private int _turnedAway;
 
-    public ListenerActor(Door door, IReadOnlyDictionary<string, CommandPaletteHandler> handlers, Rights rights)
+    public ListenerActor(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers)
     {
-        (_door, _handlers, _rights) = (door, handlers, rights);
+        (_socket, _handlers) = (socket, handlers);
         Receive<Accepted>(accepted =>
         {
             Accept();
@@ -44,11 +39,7 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
         });
         Receive<ConnectionActor.Busy>(_ => _waiting.Remove(Sender));
         Receive<ConnectionActor.Idle>(_ => _waiting.Add(Sender));
-        Receive<Terminated>(ended =>
-        {
-            _waiting.Remove(ended.ActorRef);
-            _guests.Remove(ended.ActorRef);
-        });
+        Receive<Terminated>(ended => _waiting.Remove(ended.ActorRef));
         Receive<AcceptFailed>(failed =>
         {
             _log.Warning("a client could not be accepted: {0}", failed.Reason);
@@ -59,8 +50,8 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(Door door, IReadOnlyDictionary<string, CommandPaletteHandler> handlers, Rights rights) =>
-        Akka.Actor.Props.Create(() => new ListenerActor(door, handlers, rights));
+    public static Props Props(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers) =>
+        Akka.Actor.Props.Create(() => new ListenerActor(socket, handlers));
 
     protected override void PreStart() => Accept();
 
@@ -69,25 +60,21 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
     {
     }
 
-    protected override void PostStop() => _door.Dispose();
+    protected override void PostStop() => _socket.Dispose();
 
     /// <summary>A connection that fails is over; it is never tried again.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
-    private void Accept() => _door.Socket.AcceptAsync().PipeTo(
+    private void Accept() => _socket.AcceptAsync().PipeTo(
         Self,
         success: socket => new Accepted(socket),
         failure: e => new AcceptFailed(e.Message));
 
     private void Serve(Socket client)
     {
-        var isGuest = client.AddressFamily == AddressFamily.Unix && !_rights.IsTrusted(Caller.Of(client));
-        if ((Context.GetChildren().Count() < ConnectionLimit && !(isGuest && _guests.Count >= GuestLimit)) || SendAway(isGuest))
+        if (Context.GetChildren().Count() < ConnectionLimit || SendAway())
         {
-            var connection = Context.Watch(Context.ActorOf(ConnectionActor.Props(client, _handlers, _rights)));
-            _waiting.Add(connection);
-            if (isGuest)
-                _guests.Add(connection);
+            _waiting.Add(Context.Watch(Context.ActorOf(ConnectionActor.Props(client, _handlers))));
             return;
         }
 
@@ -95,13 +82,12 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
         _ = TurnAwayAsync(client);
     }
 
-    /// <summary>Ends the connection of whoever has waited longest for nothing; a guest makes room among guests only. False: nobody does.</summary>
-    private bool SendAway(bool forGuest)
+    /// <summary>Ends the connection of whoever has waited longest for nothing. False: nobody does.</summary>
+    private bool SendAway()
     {
-        if (_waiting.Find(client => !forGuest || _guests.Contains(client)) is not { } idler)
+        if (_waiting.FirstOrDefault() is not { } idler)
             return false;
         _waiting.Remove(idler);
-        _guests.Remove(idler);
         Context.Stop(idler);
         return true;
     }

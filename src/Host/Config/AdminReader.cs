@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using HaActors.Host.Petabridge;
 
 namespace HaActors.Host.Config;
 
@@ -17,6 +16,7 @@ internal static class AdminReader
         var settings = new AdminSettings(ReadPbm(section.Sub("pbm")), StatusPageReader.Read(section.Sub("http")))
         {
             HaproxySocket = HaproxySocketReader.Read(section.Sub("haproxy-socket")),
+            Petabridge = ReadPetabridge(section.Sub("petabridge")),
         };
         section.RejectUnknown();
         return settings;
@@ -24,6 +24,22 @@ internal static class AdminReader
 
     /// <summary>Whether a socket file can be there.</summary>
     public static bool IsSocketPath(string path) => path.StartsWith('/') && !path.EndsWith('/') && Encoding.UTF8.GetByteCount(path) <= LongestSocketPath;
+
+    private static PetabridgeSettings? ReadPetabridge(Section section)
+    {
+        IPEndPoint? endpoint = null;
+        if (section.Scalar("bind") is { Text.Length: > 0 } bind)
+        {
+            if (Endpoints.TryBind(bind.Text, out var parsed))
+                endpoint = parsed;
+            else
+                section.Reading.Fail(bind, "must be \"ADDRESS:PORT\", \"*:PORT\", or empty");
+        }
+
+        var level = section.Choice("level", Levels);
+        section.RejectUnknown();
+        return endpoint is null ? null : new PetabridgeSettings(endpoint, level);
+    }
 
     private static PbmSettings ReadPbm(Section section)
     {
@@ -35,10 +51,6 @@ internal static class AdminReader
                 endpoint = new IPEndPoint(address, port);
             else
                 section.Reading.Fail(host, "must be an IPv4 address, or empty: no port");
-        }
-        else if (!Management.IsOwn)
-        {
-            section.Reading.Fail($"{section.Path}.host", "", "must be given: the Petabridge.Cmd of this build listens by TCP only", section.Source);
         }
 
         var socket = section.Scalar("socket");

@@ -1,6 +1,5 @@
 using System.Globalization;
 using HaActors.Actors.Cluster;
-using HaActors.Host.Petabridge;
 
 namespace HaActors.Host.Config;
 
@@ -12,7 +11,7 @@ internal static class AkkaConfigBuilder
     {
         var node = settings.Services.Node;
         var cluster = settings.Cluster;
-        var pbm = settings.Admin.Pbm;
+        var petabridge = settings.Admin.Petabridge?.Endpoint;
         return $$"""
             akka {
               loglevel = {{AkkaLevel(settings.LogLevel)}}
@@ -71,17 +70,12 @@ internal static class AkkaConfigBuilder
               }
             }
             petabridge.cmd {
-              host = {{HoconText.Quote($"{pbm.Endpoint?.Address}")}}
-              port = {{pbm.Endpoint?.Port ?? 0}}
+              host = {{HoconText.Quote($"{petabridge?.Address}")}}
+              port = {{petabridge?.Port ?? 0}}
               log-palettes-on-startup = off
-              # Of the stand-in only.
-              socket = {{HoconText.Quote(pbm.Socket)}}
-              rights { group = {{HoconText.Quote(pbm.Group)}}, here = {{Commands(pbm.Others)}}, elsewhere = {{Commands(pbm.Remote)}} }
             }
             """;
     }
-
-    private static string Commands(PbmLevel level) => $"[{string.Join(", ", CommandLevels.Of(level).Select(HoconText.Quote))}]";
 
     private static string AkkaLevel(LogLevelName level) => level switch
     {

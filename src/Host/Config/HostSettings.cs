@@ -64,6 +64,9 @@ public sealed record AdminSettings(PbmSettings Pbm, StatusPageSettings? Http)
 {
     /// <summary>Null: none.</summary>
     public HaproxySocketSettings? HaproxySocket { get; init; }
+
+    /// <summary>Null: Petabridge.Cmd is not started.</summary>
+    public PetabridgeSettings? Petabridge { get; init; }
 }
 
 /// <summary>The <c>ha.admin.haproxy-socket</c> block: where HAProxy's tools ask (HAProxy <c>stats socket</c>).</summary>
@@ -73,7 +76,7 @@ public sealed record AdminSettings(PbmSettings Pbm, StatusPageSettings? Http)
 /// <param name="Level">What those may do who reach it.</param>
 public sealed record HaproxySocketSettings(EndPoint Place, UnixFileMode Mode, string Group, PbmLevel Level);
 
-/// <summary>The <c>ha.admin.pbm</c> block: where Petabridge.Cmd listens, and who may do what there. Root may do everything.</summary>
+/// <summary>The <c>ha.admin.pbm</c> block: where the node listens for pbm, and who may do what there. Root may do everything.</summary>
 /// <param name="Endpoint">Null: no port.</param>
 /// <param name="Socket">Path of the socket file; empty: none.</param>
 /// <param name="Group">Whose members may do everything through the socket file; it need not exist.</param>

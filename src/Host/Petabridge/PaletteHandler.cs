@@ -1,19 +1,26 @@
 using Akka.Actor;
-using HaActors.Host.Commands;
+using HaActors.Host.Config;
+using HaActors.Host.Management;
 using Petabridge.Cmd;
 using Petabridge.Cmd.Host;
 
 namespace HaActors.Host.Petabridge;
 
-/// <summary>Offers one palette; makes an actor for each connection that uses it.</summary>
-internal sealed class PaletteHandler : CommandPaletteHandler
+/// <summary>Offers one palette. Petabridge.Cmd creates an actor for each connection that uses it.</summary>
+internal sealed class PaletteHandler(CommandPalette palette, Props props) : CommandPaletteHandler(palette)
 {
-    public PaletteHandler(string name, CommandDefinition[] commands, NodeConsole console) : this(new CommandPalette(name, commands), name, commands, console)
+    public override Props HandlerProps => props;
+
+    public static PaletteHandler Create(string name, PbmCommand[] commands, ManagedNode node, PbmLevel level)
     {
+        var palette = new CommandPalette(name, commands.Select(Define).ToArray());
+        return new PaletteHandler(palette, Props.Create(() => new PaletteActor(palette, commands, node, level)));
     }
 
-    private PaletteHandler(CommandPalette palette, string name, CommandDefinition[] commands, NodeConsole console) : base(palette) =>
-        HandlerProps = Props.Create(() => new PaletteActor(palette, name, commands, console));
-
-    public override Props HandlerProps { get; }
+    // The type of the argument builder is not publicly documented, so it is only ever inferred.
+    private static CommandDefinition Define(PbmCommand command) => command.Arguments.Aggregate(
+        new CommandDefinitionBuilder().WithName(command.Name).WithDescription(command.Description),
+        (definition, argument) => definition.WithArgument(builder => argument.Switches.Aggregate(
+            builder.WithName(argument.Name).WithDescription(argument.Description).IsMandatory(argument.IsRequired),
+            (described, name) => described.WithSwitch(name)))).Build();
 }

@@ -1,5 +1,4 @@
 using HaActors.Host.Config;
-using HaActors.Host.Petabridge;
 
 namespace HaActors.Host.Tests.Config;
 
@@ -52,14 +51,18 @@ public sealed class AdminReaderTests
         Assert.StartsWith(rule, Reading.Bad($"{Reading.Node}ha.admin.haproxy-socket.{line}").Rule);
 
     [Fact]
-    public void Levels_name_commands_that_exist_and_none_that_changes_anything()
+    public void Petabridge_is_off_by_default_and_read_only_when_turned_on()
     {
-        var offered = Palettes.All.SelectMany(palette => palette.Value.Select(command => $"{palette.Key} {command.Name}")).Append("cluster show").ToArray();
-        var seeing = CommandLevels.Of(PbmLevel.Operator);
-        Assert.Empty(seeing.Except(offered));
-        Assert.Empty(CommandLevels.Of(PbmLevel.User).Except(seeing));
-        Assert.All(seeing, command => Assert.Contains(command.Split(' ')[1], new[] { "show", "explain", "plan", "tail", "sessions", "table" }));
+        Assert.Null(Reading.Good(Reading.Node).Admin.Petabridge);
+        var on = Reading.Good($"{Reading.Node}ha.admin.petabridge.bind = \"127.0.0.1:9111\"").Admin.Petabridge!;
+        Assert.Equal(("127.0.0.1:9111", PbmLevel.User), ($"{on.Endpoint}", on.Level));
     }
+
+    [Theory]
+    [InlineData("9111", "must be \"ADDRESS:PORT\"")]
+    [InlineData("127.0.0.1:9110", "must leave 127.0.0.1:9110 to ha.admin.pbm.port")]
+    public void Rejects_an_unusable_Petabridge_address(string bind, string rule) =>
+        Assert.StartsWith(rule, Reading.Bad($"{Reading.Node}ha.admin.petabridge.bind = \"{bind}\"").Rule);
 
     [Fact]
     public void Programs_run_as_their_block_says_or_else_the_node()

@@ -60,9 +60,9 @@ public sealed class AkkaConfigBuilderTests
     }
 
     [Fact]
-    public void Management_listens_where_the_settings_say()
+    public void Petabridge_listens_where_the_settings_say()
     {
-        var config = Built("ha.admin.pbm { host = 10.77.0.11, port = 9111 }");
+        var config = Built("ha.admin.petabridge.bind = \"10.77.0.11:9111\"");
         Assert.Equal("10.77.0.11", config.GetString("petabridge.cmd.host"));
         Assert.Equal(9111, config.GetInt("petabridge.cmd.port"));
     }

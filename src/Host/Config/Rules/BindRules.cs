@@ -14,6 +14,8 @@ internal sealed class BindRules(RuleContext context)
         Take(new IPEndPoint(context.Services.Node.Address, cluster.Port), "ha.cluster.port", $"{cluster.Port}");
         if (admin.Pbm.Endpoint is { } pbm)
             Take(pbm, "ha.admin.pbm.port", $"{pbm.Port}");
+        if (admin.Petabridge is { } petabridge)
+            Take(petabridge.Endpoint, "ha.admin.petabridge.bind", $"{petabridge.Endpoint}");
         if (admin.Http?.Endpoint is { } pages)
             Take(pages, "ha.admin.http.bind", Shown(pages));
         // A port may be prepared for a frontend while another still has it.

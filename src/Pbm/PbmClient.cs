@@ -1,0 +1,99 @@
+using HaActors.Pbm.Terminal;
+using HaActors.Pbm.Top;
+
+namespace HaActors.Pbm;
+
+/// <summary>The program: one command and out, or a prompt when no command is given.</summary>
+public static class PbmClient
+{
+    private const string Help = """
+        pbm runs commands on a node.
+
+        pbm [NODE] PALETTE COMMAND [-switch value ...]   runs one command
+        pbm [NODE] status                                what is wrong, the worst first
+        pbm [NODE] status -check yes                     the same as a Nagios plugin; exits with 0 ok, 1 warning, 2 critical, 3 unknown
+        pbm [NODE] top                                   servers, addresses and nodes, live; h lists the keys
+        pbm [NODE]                                       opens a prompt
+        pbm [NODE] help [PALETTE [COMMAND]]              lists what the node offers
+        pbm --complete LINE                              lists what the last word of LINE may become, for shells
+        pbm --help                                       prints this text
+
+        NODE is HOST:PORT, or the path of a socket file. Without it the node of this machine is asked, by /run/haactors/pbm.sock or else at
+        127.0.0.1:9110.
+        On a terminal tables fit its width. A file or a program gets them whole.
+        Exit status: 0 done, 1 the command failed, 2 wrong usage, 3 the node can't be reached.
+
+        """;
+
+    private const string Completes = "--complete";
+
+    /// <param name="input">Lines for the prompt.</param>
+    /// <returns>A value of ExitStatus.</returns>
+    public static Task<int> RunAsync(IReadOnlyList<string> args, TextReader input, TextWriter output, TextWriter error) => RunAsync(args, input, output, error, null);
+
+    /// <param name="screen">That the output is; null: it is none.</param>
+    internal static async Task<int> RunAsync(IReadOnlyList<string> args, TextReader input, TextWriter output, TextWriter error, Screen? screen)
+    {
+        if (args.Count > 0 && args[0] is "--help" or "-h")
+        {
+            await output.WriteAsync(Help).ConfigureAwait(false);
+            return ExitStatus.Success;
+        }
+
+        if (args is [Completes, var line])
+            return await CompleteAsync(line, output).ConfigureAwait(false);
+
+        var node = NodeAddress.Default;
+        var hasNode = args.Count > 0 && NodeAddress.IsMeant(args[0]);
+        if (hasNode && !NodeAddress.TryParse(args[0], out node))
+        {
+            await error.WriteLineAsync($"'{args[0]}' is neither HOST:PORT with a port 1-65535 nor the path of a socket file").ConfigureAwait(false);
+            return ExitStatus.Usage;
+        }
+
+        var words = hasNode ? args.Skip(1).ToList() : args;
+        if (StatusCheck.IsRequested(words))
+            return await StatusCheck.RunAsync(node, words, output).ConfigureAwait(false);
+        var session = new Session(node, output, error, screen);
+        if (words.Count > 0 && words is not ["top"])
+            return await session.RunAsync(words).ConfigureAwait(false);
+        if (words.Count > 0 && screen is null)
+        {
+            await error.WriteLineAsync("top needs a terminal; status, vip show and lb show print what it shows").ConfigureAwait(false);
+            return ExitStatus.Usage;
+        }
+
+        try
+        {
+            if (words.Count > 0)
+                return await new TopProgram(node, output).RunAsync().ConfigureAwait(false);
+            return await new Prompt(node, session, input, output).RunAsync().ConfigureAwait(false);
+        }
+        catch (NodeUnreachableException e)
+        {
+            await error.WriteLineAsync(e.Message).ConfigureAwait(false);
+            return ExitStatus.Unreachable;
+        }
+    }
+
+    /// <param name="line">As it was typed so far, with the name of the program.</param>
+    private static async Task<int> CompleteAsync(string line, TextWriter output)
+    {
+        var rest = line[Math.Min(line.Length, line.IndexOf(' ') + 1)..].TrimStart();
+        var node = NodeAddress.Default;
+        if (Prompt.Split(rest) is [var first, ..] && NodeAddress.IsMeant(first) && rest.Length > first.Length && NodeAddress.TryParse(first, out node))
+            rest = rest[first.Length..].TrimStart();
+        try
+        {
+            var palettes = await new Session(node, TextWriter.Null, TextWriter.Null).GetPalettesAsync().ConfigureAwait(false);
+            foreach (var proposal in await Completion.FindAsync(palettes, ["help", "top"], rest, new NodeTables(node).NamesAsync).ConfigureAwait(false))
+                await output.WriteLineAsync(proposal).ConfigureAwait(false);
+            return ExitStatus.Success;
+        }
+        catch (NodeUnreachableException)
+        {
+            // Whoever presses Tab has not asked for an error.
+            return ExitStatus.Unreachable;
+        }
+    }
+}

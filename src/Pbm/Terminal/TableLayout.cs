@@ -1,0 +1,99 @@
+using System.Globalization;
+
+namespace HaActors.Pbm.Terminal;
+
+/// <summary>Fits a table into a terminal: ages instead of times, then no empty columns, then cells of several lines, then fewer columns.</summary>
+internal static class TableLayout
+{
+    private const string Gap = "  ";
+
+    public static string Fit(TextTable table, Screen screen, DateTimeOffset now)
+    {
+        List<string[]> columns = [.. table.Head.Select((name, i) => (string[])[name, .. table.Rows.Select(row => IsTime(name) ? Age(row[i], now) : row[i])])];
+        if (Needed(columns, Natural) > screen.Width)
+            columns.RemoveAll(column => column.Length > 1 && column.Skip(1).All(cell => cell is "-" or "" or "0" or "0.0" or "no"));
+        var left = new Stack<string>();
+        while (columns.Count > 1 && Needed(columns, Least) > screen.Width)
+        {
+            left.Push(columns[^1][0]);
+            columns.RemoveAt(columns.Count - 1);
+        }
+
+        var text = Write(columns, Widths(columns, screen.Width), screen);
+        return left.Count == 0 ? text : $"{text}\nLeft out: {string.Join(", ", left)}. -o json has them.";
+    }
+
+    /// <summary>How long ago a time was, in its largest unit; what is no time stays.</summary>
+    public static string Age(string text, DateTimeOffset now)
+    {
+        if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
+            return text;
+        var age = now - time;
+        return age.TotalSeconds < 1 ? "now"
+            : age.TotalMinutes < 2 ? $"{(int)age.TotalSeconds} s"
+            : age.TotalHours < 2 ? $"{(int)age.TotalMinutes} min"
+            : age.TotalDays < 2 ? $"{(int)age.TotalHours} h"
+            : $"{(int)age.TotalDays} days";
+    }
+
+    private static bool IsTime(string column) => column.EndsWith("since", StringComparison.OrdinalIgnoreCase);
+
+    private static int Needed(List<string[]> columns, Func<string[], int> width) => columns.Sum(width) + (Gap.Length * (columns.Count - 1));
+
+    private static int Natural(string[] column) => column.Max(cell => cell.Length);
+
+    /// <summary>Lines break between words only.</summary>
+    private static int Least(string[] column) => column.Max(cell => cell.Split(' ').Max(word => word.Length));
+
+    /// <summary>What is too much is taken from the widest columns.</summary>
+    private static int[] Widths(List<string[]> columns, int width)
+    {
+        var widths = columns.Select(Natural).ToArray();
+        for (var excess = Needed(columns, Natural) - width; excess > 0; excess--)
+        {
+            var widest = Enumerable.Range(0, widths.Length).Where(i => widths[i] > Least(columns[i])).DefaultIfEmpty(-1).MaxBy(i => i < 0 ? 0 : widths[i]);
+            if (widest < 0)
+                break;
+            widths[widest]--;
+        }
+
+        return widths;
+    }
+
+    private static string Write(List<string[]> columns, int[] widths, Screen screen)
+    {
+        var lines = new List<string>();
+        var wrapped = columns.Select((column, i) => column.Select(cell => Wrap(cell, widths[i])).ToArray()).ToArray();
+        // Lines broken between words leave room.
+        widths = [.. wrapped.Select(column => column.Max(cell => cell.Max(line => line.Length)))];
+        for (var row = 0; row < columns[0].Length; row++)
+        {
+            var cells = wrapped.Select(column => column[row]).ToArray();
+            for (var line = 0; line < cells.Max(cell => cell.Count); line++)
+            {
+                var shown = cells.Select((cell, i) => (Text: cell.ElementAtOrDefault(line) ?? "", Width: i == cells.Length - 1 ? 0 : widths[i]));
+                lines.Add(string.Join(Gap, shown.Select(cell => row == 0
+                    ? screen.Bold(cell.Text.PadRight(cell.Width))
+                    : screen.Coloured(cell.Text, cell.Text.PadRight(cell.Width)))).TrimEnd());
+            }
+        }
+
+        return string.Join('\n', lines);
+    }
+
+    private static List<string> Wrap(string text, int width)
+    {
+        var lines = new List<string> { "" };
+        foreach (var word in text.Split(' '))
+        {
+            if (lines[^1].Length == 0)
+                lines[^1] = word;
+            else if (lines[^1].Length + 1 + word.Length <= width)
+                lines[^1] += $" {word}";
+            else
+                lines.Add(word);
+        }
+
+        return lines;
+    }
+}

@@ -1,0 +1,26 @@
+using System.Text.RegularExpressions;
+
+namespace HaActors.Pbm.Terminal;
+
+/// <summary>A table as nodes write it: a line of names without blanks, and cells that begin below them.</summary>
+internal sealed partial record TextTable(string[] Head, IReadOnlyList<string[]> Rows)
+{
+    /// <returns>Null: the text is something else.</returns>
+    public static TextTable? Read(string text)
+    {
+        var lines = text.Split('\n');
+        if (lines.Length < 2 || !Names().IsMatch(lines[0]))
+            return null;
+        var starts = Regex.Matches(lines[0], @"\S+").Select(name => name.Index).ToArray();
+        if (lines.Skip(1).Any(line => starts.Any(start => start > 0 && start <= line.Length && line[start - 1] != ' ')))
+            return null;
+        return new TextTable(Cells(lines[0]), [.. lines.Skip(1).Select(Cells)]);
+
+        string[] Cells(string line) => [.. starts.Select((start, i) => Between(line, start, i + 1 < starts.Length ? starts[i + 1] : line.Length).Trim())];
+    }
+
+    private static string Between(string line, int start, int end) => start >= line.Length ? "" : line[start..Math.Min(end, line.Length)];
+
+    [GeneratedRegex(@"^\S+( {2,}\S+)+$")]
+    private static partial Regex Names();
+}
