@@ -25,6 +25,9 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
 
     private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(100);
 
+    private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
+
+    private readonly EventRateLimiter _limiter = new();
     private readonly string _node;
     private readonly TimeProvider _time;
     private readonly SystemNews _news;
@@ -55,6 +58,7 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
         Receive<EventMessages.TakenAway>(taken => Happened([new EventRules.Change("system", taken.Subject, taken.Text)]));
         Receive<EventMessages.Ordered>(ordered => Happened([new EventRules.Change("order", ordered.Subject, ordered.Text)]));
         Receive<TrafficMessages.FrontendRemarked>(said => Happened([new EventRules.Change("frontend", said.Frontend, said.Text)]));
+        Receive<ReleaseHeld>(_ => Happened([]));
         Receive<GossipMessages.PlanMade>(made => PlanMade(made.Plan));
         Receive<ClusterPicture>(PictureChanged);
         Receive<EventMessages.EventBatch>(batch => Learn(batch.Events));
@@ -127,7 +131,7 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
 
     private void Happened(IEnumerable<EventRules.Change> changes)
     {
-        foreach (var change in changes)
+        foreach (var change in _limiter.Filter(changes, _time.GetElapsedTime(0)))
         {
             var text = change.Text.Length > LongestText ? change.Text[..LongestText] : change.Text;
             var happened = new EventMessages.NodeEvent(
@@ -136,6 +140,8 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
             _untold.Add(happened);
         }
 
+        if (_limiter.IsHolding && !Timers.IsTimerActive(nameof(ReleaseHeld)))
+            Timers.StartSingleTimer(nameof(ReleaseHeld), ReleaseHeld.Instance, ReleaseInterval);
         if (_untold.Count > 0 && !Timers.IsTimerActive(nameof(TellPeers)))
             Timers.StartSingleTimer(nameof(TellPeers), TellPeers.Instance, BatchDelay);
     }
@@ -181,6 +187,11 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
     private static bool IsAbout(EventMessages.NodeEvent happened, string subject) =>
         subject.Length == 0 || happened.Subject == subject || happened.Node == subject
         || (happened.Kind == "order" && subject.StartsWith($"{happened.Subject}/", StringComparison.Ordinal));
+
+    private sealed class ReleaseHeld : INodeMessage
+    {
+        public static readonly ReleaseHeld Instance = new();
+    }
 
     private sealed class TellPeers : INodeMessage
     {

@@ -63,6 +63,19 @@ public sealed class EventLogTests : ActorTest
     }
 
     [Fact]
+    public void Repeated_event_does_not_flush_the_history()
+    {
+        var log = Start(EventLogActor.Props("h1", Services.Time));
+        log.Tell(new EventMessages.Ordered("app/s1", "maint, by pbm"));
+
+        for (var i = 0; i < 3000; i++)
+            log.Tell(new EventMessages.TakenAway("settings of vrrp.55", "set again"));
+
+        Assert.Single(Ask(log, "app/s1"));
+        Assert.Equal(EventRateLimiter.Burst, Ask(log, "settings of vrrp.55").Count);
+    }
+
+    [Fact]
     public void Order_for_a_whole_backend_is_found_with_each_of_its_servers()
     {
         var log = Start(EventLogActor.Props("h1", Services.Time));

@@ -1,0 +1,105 @@
+namespace HaActors.Actors.Events;
+
+/// <summary>
+/// Keeps repeated events from flushing the history. Each kind and subject has a token bucket. Once it is empty, repeats are held back
+/// and summarized at doubling intervals, so the latest state always reaches the history. Pure; the caller supplies a monotonic time.
+/// </summary>
+internal sealed class EventRateLimiter
+{
+    /// <summary>Events of one kind and subject that pass without delay.</summary>
+    public const int Burst = 30;
+
+    /// <summary>Limit on the tracked subjects. Further subjects share one bucket per kind.</summary>
+    public const int MaxSubjects = 10_000;
+
+    // A flood must not hide a different message about the same subject, so this many different texts pass an empty bucket.
+    private const int MaxTexts = 8;
+
+    private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(5);
+
+    // Also the longest delay of a summary. An event that repeats forever takes 48 of the history's 2,000 entries a day.
+    private static readonly TimeSpan RefillInterval = TimeSpan.FromMinutes(30);
+
+    private readonly Dictionary<(string Kind, string Subject), Bucket> _buckets = [];
+    private readonly HashSet<Bucket> _holding = [];
+    private TimeSpan _nextCleanup;
+
+    /// <summary>True while events are held back. The caller then calls <see cref="Filter"/> periodically, with or without new events.</summary>
+    public bool IsHolding => _holding.Count > 0;
+
+    /// <summary>Returns the events to record now: the summaries that are due, and the new events that are within their limits.</summary>
+    public List<EventRules.Change> Filter(IEnumerable<EventRules.Change> changes, TimeSpan now)
+    {
+        List<EventRules.Change> passed = [.. _holding.Where(bucket => bucket.Due <= now).ToArray().Select(bucket => Release(bucket, now))];
+        foreach (var change in changes)
+            Add(change, BucketOf(change, now), now, passed);
+        return passed;
+    }
+
+    private void Add(EventRules.Change change, Bucket bucket, TimeSpan now, List<EventRules.Change> passed)
+    {
+        var isNewText = bucket.Texts.Count < MaxTexts && bucket.Texts.Add(string.Concat(change.Text.Where(c => !char.IsAsciiDigit(c))));
+        if (isNewText || (bucket.Held == 0 && bucket.FullAt - now <= (Burst - 1) * RefillInterval))
+        {
+            if (bucket.Held > 0)
+                passed.Add(Release(bucket, now));
+            bucket.TakeToken(now);
+            passed.Add(change);
+            return;
+        }
+
+        if (_holding.Add(bucket))
+            bucket.Due = now + bucket.Delay;
+        bucket.Held++;
+        bucket.Latest = change;
+    }
+
+    private EventRules.Change Release(Bucket bucket, TimeSpan now)
+    {
+        var count = bucket.Held == 1 ? "" : $"latest of {bucket.Held} repeats: ";
+        _holding.Remove(bucket);
+        bucket.Held = 0;
+        bucket.Delay = bucket.Delay * 2 < RefillInterval ? bucket.Delay * 2 : RefillInterval;
+        bucket.TakeToken(now);
+        return bucket.Latest with { Text = count + bucket.Latest.Text };
+    }
+
+    private Bucket BucketOf(EventRules.Change change, TimeSpan now)
+    {
+        if (now >= _nextCleanup)
+        {
+            _nextCleanup = now + RefillInterval;
+            foreach (var (idle, _) in _buckets.Where(entry => entry.Value.Held == 0 && entry.Value.FullAt <= now))
+                _buckets.Remove(idle);
+        }
+
+        // Plan epochs and session ids are subjects that never recur.
+        var key = (change.Kind, Subject: IsNumbered(change) ? "" : change.Subject);
+        if (_buckets.Count >= MaxSubjects && !_buckets.ContainsKey(key))
+            key.Subject = "";
+        return _buckets.TryGetValue(key, out var bucket) ? bucket : _buckets[key] = new Bucket();
+    }
+
+    private static bool IsNumbered(EventRules.Change change) =>
+        change.Kind == "plan" ? change.Subject.All(char.IsAsciiDigit) : change.Subject.StartsWith("session ", StringComparison.Ordinal);
+
+    private sealed class Bucket
+    {
+        /// <summary>When all tokens are back.</summary>
+        public TimeSpan FullAt { get; private set; }
+
+        /// <summary>The texts seen so far, without their digits.</summary>
+        public HashSet<string> Texts { get; } = [];
+
+        public int Held { get; set; }
+
+        public EventRules.Change Latest { get; set; }
+
+        public TimeSpan Due { get; set; }
+
+        public TimeSpan Delay { get; set; } = FirstDelay;
+
+        public void TakeToken(TimeSpan now) =>
+            FullAt = TimeSpan.FromTicks(Math.Min(Math.Max(FullAt.Ticks, now.Ticks) + RefillInterval.Ticks, (now + (Burst * RefillInterval)).Ticks));
+    }
+}
