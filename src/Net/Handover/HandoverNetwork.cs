@@ -238,6 +238,8 @@ public sealed class HandoverNetwork : IHandoverNetwork
             return null;
         }
 
+        if (Movable(vip).Any(address => _loopback.IsForeign(address.Address)))
+            Guard();
         _states.Keep(_loopback.State);
         return new Neighbour(OwnAddress(vip, info), info.LinkLocal.IsNone ? null : info.LinkLocal.ToIPAddress()) { Mac = info.Mac };
     }
@@ -330,7 +332,8 @@ public sealed class HandoverNetwork : IHandoverNetwork
         // Whoever sends packets on must not take them for its own, not even while it dies: its rules go last.
         _guard ??= CrashGuard.TryStart(out _, _nft.Descriptor);
         _guard?.Watch([
-            .. _kept.Values.SelectMany(vip => Movable(vip)).Select(address => CrashGuard.AddressItem(address with { Length = 128 }, "lo")),
+            .. _kept.Values.SelectMany(vip => Movable(vip)).Where(address => !_loopback.IsForeign(address.Address))
+                .Select(address => CrashGuard.AddressItem(address with { Length = 128 }, "lo")),
             .. _redirects.GuardItems,
             .. _slots.GuardItems,
             .. _settings.Values.SelectMany(settings => settings.GuardItems)]);

@@ -15,6 +15,7 @@ internal sealed class LoopbackAddresses : IDisposable
 {
     private const int Loopback = 1;                 // LOOPBACK_IFINDEX, net/flow.h
     private const byte Origin = 112;                // IPPROTO_VRRP
+    private const byte Permanent = 0x80;            // IFA_F_PERMANENT, linux/if_addr.h: no lifetime
 
     // IFA_F_NODAD and IFA_F_NOPREFIXROUTE of linux/if_addr.h: the kernel would keep a route for the prefix until the lifetime ends.
     private const uint V6Flags = 0x02 | 0x200;
@@ -22,58 +23,69 @@ internal sealed class LoopbackAddresses : IDisposable
     private readonly NetlinkSocket _socket = new();
     private readonly byte[] _buffer = new byte[32 * 1024];
     private readonly Dictionary<IPAddress, long> _until = [];       // Stopwatch time, of what this run has added
+    private readonly HashSet<IPAddress> _foreign = [];
 
     /// <summary>What is looked after while addresses are to be there.</summary>
     public KernelState State => new("addresses on lo, by which moved VIPs keep their connections", () => Missing().Count == 0, AddMissing);
 
-    /// <summary>Adds an address, or starts its lifetime again.</summary>
+    /// <summary>Adds an address, or restarts its lifetime. An address that the operator has put on lo is left as it is.</summary>
     /// <returns>0, or errno.</returns>
     public int Add(IPAddress address, TimeSpan lifetime)
     {
+        var seconds = (uint)Math.Ceiling(lifetime.TotalSeconds);
+        var errno = Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Exclusive, address, seconds);
+        if (errno == Errno.Exists && List().Any(entry => entry.IsPermanent && entry.Address.Equals(address)))
+        {
+            _until.Remove(address);
+            _foreign.Add(address);
+            return 0;
+        }
+
+        _foreign.Remove(address);
         _until[address] = Stopwatch.GetTimestamp() + (long)(lifetime.TotalSeconds * Stopwatch.Frequency);
-        return Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace, address, (uint)Math.Ceiling(lifetime.TotalSeconds));
+        return errno == Errno.Exists ? Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace, address, seconds) : errno;
     }
 
-    /// <summary>Removes an address; one that is not there is no failure.</summary>
+    /// <summary>Removes an address unless it is the operator's. A missing address is not a failure.</summary>
     /// <returns>0, or errno.</returns>
     public int Remove(IPAddress address)
     {
+        if (_foreign.Remove(address))
+            return 0;
         _until.Remove(address);
         var errno = Change(NetlinkMessage.DelAddress, 0, address, null);
         return errno == Errno.AddressNotAvailable ? 0 : errno;
     }
 
-    /// <summary>Those that this or a former run has added.</summary>
-    public List<IPAddress> Ours()
-    {
-        var end = NetlinkMessage.Begin(
-            _buffer, NetlinkMessage.GetAddress, NetlinkMessage.Request | NetlinkMessage.Dump, NetlinkMessage.AddressSize);
-        NetlinkMessage.End(_buffer, end);
-        var ours = new List<IPAddress>();
-        if (_socket.Send(_buffer.AsSpan(0, end)) != 0)
-            return ours;
-        for (var length = _socket.Receive(_buffer); length > 0; length = _socket.Receive(_buffer))
-        {
-            ReadOnlySpan<byte> datagram = _buffer.AsSpan(0, length);
-            while (NetlinkMessage.TryTake(ref datagram, out var type, out var body))
-            {
-                if (type != NetlinkMessage.NewAddress || MemoryMarshal.Read<int>(body[4..]) != Loopback)
-                    continue;
-                var attributes = body[NetlinkMessage.AddressSize..];
-                if (NetlinkMessage.Find(attributes, NetlinkMessage.IfaProtocol) is [Origin])
-                    ours.Add(new IPAddress(NetlinkMessage.Find(attributes, NetlinkMessage.IfaAddress)));
-            }
-        }
+    /// <summary>True if <see cref="Add"/> found that the operator had put the address on lo.</summary>
+    public bool IsForeign(IPAddress address) => _foreign.Contains(address);
 
-        return ours;
-    }
+    /// <summary>The addresses that this or an earlier run has added. Empty before Linux 5.18, where leftovers expire instead.</summary>
+    public List<IPAddress> Ours() => [.. List().Where(entry => entry.HasOurOrigin).Select(entry => entry.Address)];
 
     public void Dispose() => _socket.Dispose();
+
+    private List<(IPAddress Address, bool HasOurOrigin, bool IsPermanent)> List()
+    {
+        var entries = new List<(IPAddress, bool, bool)>();
+        var end = NetlinkMessage.Begin(
+            _buffer, NetlinkMessage.GetAddress, NetlinkMessage.Request | NetlinkMessage.Dump, NetlinkMessage.AddressSize);
+        NetlinkDump.Read(_socket, _buffer, end, NetlinkMessage.NewAddress, "RTM_GETADDR", body =>
+        {
+            if (MemoryMarshal.Read<int>(body[4..]) != Loopback)
+                return;
+            var attributes = body[NetlinkMessage.AddressSize..];
+            var address = new IPAddress(NetlinkMessage.Find(attributes, NetlinkMessage.IfaAddress));
+            entries.Add((address, NetlinkMessage.Find(attributes, NetlinkMessage.IfaProtocol) is [Origin], (body[2] & Permanent) != 0));
+        });
+        return entries;
+    }
 
     /// <summary>What somebody else has removed, with the time that it has left.</summary>
     private List<(IPAddress Address, TimeSpan Left)> Missing()
     {
-        var (there, now) = (Ours(), Stopwatch.GetTimestamp());
+        // Linux before 5.18 does not report an origin, so any entry with the address counts.
+        var (there, now) = (List().Select(entry => entry.Address).ToHashSet(), Stopwatch.GetTimestamp());
         return [.. _until.Where(one => one.Value - now > Stopwatch.Frequency && !there.Contains(one.Key)).Select(one => (one.Key, Stopwatch.GetElapsedTime(now, one.Value)))];
     }
 

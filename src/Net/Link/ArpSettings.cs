@@ -82,16 +82,7 @@ public sealed class ArpSettings
     private static void Restore(string interfaceName, IEnumerable<(string Name, int Value)> former)
     {
         foreach (var (name, value) in former.Where(one => one.Value < WantedOf(one.Name)))
-        {
-            try
-            {
-                SystemSettings.Write(PathOf(interfaceName, name), value);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // The interface is gone, and its settings with it.
-            }
-        }
+            SystemSettings.Revert(PathOf(interfaceName, name), WantedOf(name), value);
     }
 
     private static void Raise(string interfaceName, IEnumerable<(string Name, int Value)> present)

@@ -62,7 +62,8 @@ internal sealed class KernelStates(SystemNews news)
 
         try
         {
-            return (false, state.Set());
+            // Without the second check, a value that the kernel does not keep would be reported at every interval.
+            return (false, state.Set() ?? (state.IsThere() ? null : "the kernel accepts the change but does not keep it"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or LinuxException)
         {

@@ -100,9 +100,9 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStates states)
             return new LinuxException($"{Macvlan.Kind} {name} on {vip.Interface}", errno).Message;
         index = Macvlan.Find(name)?.Index ?? throw new IOException($"{name} has gone again");
         _made[name] = new Made(index, null, null);
-        states.Keep(StateOf(name));
         _ = Macvlan.SetAlias(index, string.Join(' ', [Alias, vip.Interface, .. former.Select(one => $"{one.Name}={one.Value}")]));
         Set(name, vip);
+        states.Keep(StateOf(name));
         var made = _made[name] = new Made(index, carriesV4 ? arp.Take(vip.Interface) : null, null);
         states.Keep(arp.StateOf(vip.Interface));
         if (vip.Addresses.Any(IsV6))
@@ -138,19 +138,26 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStates states)
     }
 
     /// <summary>What no other program may change on a link; one that has gone is made anew by others (<see cref="KernelState"/>).</summary>
-    private static KernelState StateOf(string name) => new(
-        $"settings of {name} below /proc/sys/net",
-        () => SettingsOf(name).All(one => !SystemSettings.Has(one.Path) || SystemSettings.Read(one.Path) == one.Value),
-        () =>
-        {
-            foreach (var (path, value) in SettingsOf(name))
-                SystemSettings.Write(path, value);
-            return null;
-        });
+    private static KernelState StateOf(string name)
+    {
+        // The kernel rounds intervals to jiffies, so compare with what it stored: 10 ms reads back as 12 with HZ = 250.
+        var stored = SettingsOf(name).Select(setting => (setting.Path, Value: SystemSettings.Read(setting.Path))).ToArray();
+        return new KernelState(
+            Describe(name),
+            () => stored.All(setting => !SystemSettings.Has(setting.Path) || SystemSettings.Read(setting.Path) == setting.Value),
+            () =>
+            {
+                foreach (var (path, value) in SettingsOf(name))
+                    SystemSettings.Write(path, value);
+                return null;
+            });
+    }
+
+    private static string Describe(string name) => $"settings of {name} below /proc/sys/net";
 
     private void Forget(string name)
     {
-        states.Forget(StateOf(name).What);
+        states.Forget(Describe(name));
         if (!_made.Remove(name, out var made))
             return;
         made.Arp?.Dispose();
