@@ -1,49 +1,57 @@
 using System.Net;
 using HaActors.Net.Handover;
+using HaActors.Net.Link;
 using HaActors.Net.Native;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Forwarding;
 
 /// <summary>
-/// TCP connections to addresses of this machine that Linux passes on to servers. No socket has them, but they end like those of sockets when their packets go
-/// elsewhere. Looked for only while this process has frontends of mode kernel, as the kernel goes through all that it tracks.
+/// TCP connections to this machine whose destination Linux translates: for a frontend of mode kernel, a container's published port or a
+/// redirect to another port. No socket has their original address and port, but a planned move must keep them too.
 /// </summary>
 internal static class ForwardedFlows
 {
-    private static volatile bool _areThere;
+    private const string TrackedCount = "net/netfilter/nf_conntrack_count";
 
-    /// <summary>Whether there can be any.</summary>
-    public static bool AreThere
-    {
-        get => _areThere;
-        set => _areThere = value;
-    }
+    /// <summary>Adds their number to the count of each local address.</summary>
+    public static void CountInto(Dictionary<WireAddress, int> counts) =>
+        Visit((in TrackedConnection connection) => counts[connection.To] = counts.GetValueOrDefault(connection.To) + 1);
 
-    /// <summary>Adds their number to those of each local address.</summary>
-    /// <exception cref="LinuxException">The kernel does not answer.</exception>
-    public static void CountInto(Dictionary<WireAddress, int> counts)
-    {
-        if (!_areThere)
-            return;
-        TrackedConnections.Visit((in TrackedConnection connection) =>
-        {
-            if (connection is { IsOpen: true, IsPassedOn: true })
-                counts[connection.To] = counts.GetValueOrDefault(connection.To) + 1;
-        });
-    }
-
-    /// <summary>Adds those to a local address.</summary>
-    /// <exception cref="LinuxException">The kernel does not answer.</exception>
+    /// <summary>Adds the connections to one local address.</summary>
     public static void AddTo(List<TcpFlow> flows, IPAddress local)
     {
-        if (!_areThere)
-            return;
         var to = WireAddress.From(local);
-        TrackedConnections.Visit((in TrackedConnection connection) =>
+        Visit((in TrackedConnection connection) =>
         {
-            if (connection is { IsOpen: true, IsPassedOn: true } && connection.To == to)
-                flows.Add(new TcpFlow(connection.Family, connection.Client.ToIPAddress(), connection.ClientPort, local, connection.ToPort, connection.Id) { IsPassedOn = true });
+            if (connection.To != to)
+                return;
+            var client = connection.Client.ToIPAddress();
+            flows.Add(new TcpFlow(connection.Family, client, connection.ClientPort, local, connection.ToPort, connection.Id)
+            {
+                IsPassedOn = true,
+            });
         });
+    }
+
+    private static void Visit(TrackedConnections.Visitor visitor)
+    {
+        // A dump would load the connection tracking modules on a machine that does not use them.
+        if (!SystemSettings.Has(TrackedCount) || SystemSettings.Read(TrackedCount) == 0)
+            return;
+        try
+        {
+            TrackedConnections.Visit(
+                (in TrackedConnection connection) =>
+                {
+                    if (connection is { IsOpen: true, IsPassedOn: true })
+                        visitor(connection);
+                },
+                preferTranslated: true);
+        }
+        catch (LinuxException e) when (e.Errno == Errno.Invalid)
+        {
+            // The kernel lacks nf_conntrack_netlink. The move still keeps the connections of sockets.
+        }
     }
 }

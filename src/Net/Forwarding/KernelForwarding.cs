@@ -206,7 +206,6 @@ public sealed class KernelForwarding : IDisposable
         }
 
         _script = script;
-        ForwardedFlows.AreThere = true;
         Ports = [.. _book.Open.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
         _states.Keep(_forwarding.State);
         if (script.TakesOver)
@@ -297,7 +296,6 @@ public sealed class KernelForwarding : IDisposable
         _forwarding.Restore();
         _liberal.Restore();
         _script = null;
-        ForwardedFlows.AreThere = false;
         _guard?.Watch([]);
     }
 

@@ -17,14 +17,19 @@ internal static class TrackedConnections
     private const ushort New = 1 << 8;          // NFNL_SUBSYS_CTNETLINK, IPCTNL_MSG_CT_NEW
     private const ushort Get = New | 1;         // IPCTNL_MSG_CT_GET
     private const ushort Delete = New | 2;      // IPCTNL_MSG_CT_DELETE
+    private const ushort Status = 3;            // CTA_STATUS
+    private const byte DestinationNat = 1 << 5; // IPS_DST_NAT, linux/netfilter/nf_conntrack_common.h
 
     /// <summary>Shows every one of them; the kernel goes through all of its table.</summary>
+    /// <param name="preferTranslated">Lets the kernel skip connections without DNAT. Linux before 5.15 ignores this filter.</param>
     /// <exception cref="LinuxException">The kernel does not answer such questions (nf_conntrack_netlink).</exception>
-    public static void Visit(Visitor visitor)
+    public static void Visit(Visitor visitor, bool preferTranslated = false)
     {
         using var socket = new NetlinkSocket(protocol: NetlinkSocket.Netfilter);
         var buffer = new byte[64 * 1024];
         var end = NetlinkMessage.Begin(buffer, Get, NetlinkMessage.Request | NetlinkMessage.Dump, HeadSize);
+        if (preferTranslated)
+            end = NetlinkMessage.Append(buffer, end, Status, [0, 0, 0, DestinationNat]);
         NetlinkDump.Read(socket, buffer, end, New, "IPCTNL_MSG_CT_GET", body =>
         {
             if (body.Length > HeadSize)

@@ -22,6 +22,10 @@ internal static class RedirectScript
     // Between raw (-300) and filter (0) of other tables' chains.
     public const int Priority = -200;
 
+    // Fragmented datagrams of this node's own connections. The fragments of one datagram arrive together.
+    private const string Fragments = "fragments";
+    private static readonly TimeSpan FragmentLifetime = TimeSpan.FromSeconds(2);
+
     /// <summary>
     /// Makes the table of a VIP, or gives one that is there another node to send to.
     /// </summary>
@@ -36,27 +40,61 @@ internal static class RedirectScript
         var text = new StringBuilder($"add table netdev {table}{flags}\n");
         foreach (var family in families)
         {
-            text.Append($"add set netdev {table} {family.Set} {{ type {family.Type} . inet_service . {family.Type} . inet_service;"
-                + $" flags dynamic,timeout; timeout {(long)lifetime.TotalSeconds}s; size {MostFlows}; }}\n");
-            if (!isOwner)
-                text.Append($"flush set netdev {table} {family.Set}\n");
+            AddSet(family.Set, $"type {family.Type} . inet_service . {family.Type} . inet_service", lifetime);
+            AddSet(family.Hashes, FlowHash.SetType, lifetime);
         }
 
-        foreach (var family in flows.GroupBy(flow => flow.Local.AddressFamily))
-            text.Append($"add element netdev {table} {new Family(family.Key, []).Set} {{ {string.Join(", ", family.Select(ElementOf))} }}\n");
+        AddSet(Fragments, FlowHash.SetType, FragmentLifetime);
+        foreach (var group in flows.GroupBy(flow => flow.Local.AddressFamily))
+        {
+            var family = new Family(group.Key, []);
+            text.Append($"add element netdev {table} {family.Set} {{ {string.Join(", ", group.Select(ElementOf))} }}\n");
+            text.Append($"add element netdev {table} {family.Hashes} {{ {string.Join(", ", group.Select(FlowHash.Of).Distinct())} }}\n");
+        }
+
         text.Append($"add chain netdev {table} ingress {{ type filter hook ingress device \"{device}\" priority {Priority}; policy accept; }}\n");
         text.Append($"flush chain netdev {table} ingress\n");
         foreach (var family in families.Where(family => family.Gateway(to) is not null))
         {
-            var rule = $"add rule netdev {table} ingress {family.Ip} daddr {{ {family.List} }}";
-            var flow = $"{family.Ip} saddr . tcp sport . {family.Ip} daddr . tcp dport";
-            text.Append($"{rule} tcp flags & (fin | syn | rst | ack) == syn update @{family.Set} {{ {flow} }} accept\n");
-            // Known for as long as it is used: a later move may send the rest elsewhere for another lifetime.
-            text.Append($"{rule} {flow} @{family.Set} update @{family.Set} {{ {flow} }} accept\n");
-            text.Append($"{rule} meta l4proto tcp counter fwd {family.Ip} to {family.Gateway(to)} device \"{device}\"\n");
+            foreach (var rule in Rules(family, $"counter fwd {family.Ip} to {family.Gateway(to)} device \"{device}\""))
+                text.Append($"add rule netdev {table} ingress {family.Ip} daddr {{ {family.List} }} {rule}\n");
         }
 
         return text.ToString();
+
+        void AddSet(string name, string type, TimeSpan timeout)
+        {
+            text.Append($"add set netdev {table} {name} {{ {type};"
+                + $" flags dynamic,timeout; timeout {(long)timeout.TotalSeconds}s; size {MostFlows}; }}\n");
+            if (!isOwner)
+                text.Append($"flush set netdev {table} {name}\n");
+        }
+    }
+
+    // An update of a full set ends its rule, so the auxiliary sets are updated by rules without a verdict.
+    private static IEnumerable<string> Rules(Family family, string forward)
+    {
+        var hash = new FlowHash(family.IsV4);
+        var flow = $"{family.Ip} saddr . tcp sport . {family.Ip} daddr . tcp dport";
+        if (family.IsV4)
+        {
+            // Only the first fragment has ports. Routers do not fragment IPv6.
+            const string datagram = $"jhash ip saddr . ip id {FlowHash.Range}";
+            yield return $"ip frag-off & 0x3fff == 0x2000 {flow} @{family.Set} update @{Fragments} {{ {datagram} }}";
+            yield return $"ip frag-off & 0x1fff != 0 {datagram} @{Fragments} accept";
+        }
+
+        // A SYN-ACK starts a connection that this node opens from the VIP. A known connection stays known for as long as it is used,
+        // because a later move may send the rest elsewhere for another lifetime.
+        foreach (var isOwn in (string[])["tcp flags & (fin | syn | rst) == syn", $"{flow} @{family.Set}"])
+        {
+            yield return $"{isOwn} update @{family.Hashes} {{ {hash.OfPacket} }}";
+            yield return $"{isOwn} update @{family.Set} {{ {flow} }} accept";
+        }
+
+        yield return $"meta l4proto tcp {forward}";
+        yield return $"{hash.IsTcpError} {hash.OfError} @{family.Hashes} accept";
+        yield return $"{hash.IsTcpError} {forward}";
     }
 
     /// <summary>A connection as an element of the sets that know them.</summary>
@@ -68,13 +106,15 @@ internal static class RedirectScript
 
     private sealed record Family(AddressFamily Number, ImmutableArray<IpPrefix> Addresses)
     {
-        private bool IsV4 => Number == AddressFamily.InterNetwork;
+        public bool IsV4 => Number == AddressFamily.InterNetwork;
 
         public string Ip => IsV4 ? "ip" : "ip6";
 
         public string Type => IsV4 ? "ipv4_addr" : "ipv6_addr";
 
         public string Set => IsV4 ? "own4" : "own6";
+
+        public string Hashes => $"{Set}_hashes";
 
         public string List => string.Join(", ", Addresses.Select(address => address.Address));
 

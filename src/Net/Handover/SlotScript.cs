@@ -54,44 +54,73 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
     }
 
     /// <summary>Adds what this machine has already to the connections that are known.</summary>
-    public string Know(IEnumerable<TcpFlow> flows) => string.Concat(flows.GroupBy(flow => flow.Local.AddressFamily).Select(family =>
-        $"add element netdev {table} {new Family(family.Key == AddressFamily.InterNetwork).Known(memory)} {{ {string.Join(", ", family.Select(RedirectScript.ElementOf))} }}\n"));
+    public string Know(IEnumerable<TcpFlow> flows)
+    {
+        foreach (var group in flows.GroupBy(flow => flow.Local.AddressFamily))
+        {
+            var known = new Family(group.Key == AddressFamily.InterNetwork).Known(memory);
+            Element("add", known, group.Select(RedirectScript.ElementOf));
+            Element("add", HashesOf(known), group.Select(flow => $"{FlowHash.Of(flow)}").Distinct());
+        }
+
+        return _text.ToString();
+    }
 
     private void Write(Family family, string addresses)
     {
-        var (ip, known, next) = (family.Ip, family.Known(memory), family.Known(1 - memory));
+        var (ip, known, next, hash) = (family.Ip, family.Known(memory), family.Known(1 - memory), new FlowHash(family.IsV4));
         foreach (var set in (string[])[known, next])
         {
-            _text.Append(CultureInfo.InvariantCulture, $"add set netdev {table} {set} {{ type {family.Type} . inet_service . {family.Type} . inet_service; flags dynamic,timeout;"
-                + $" timeout {(long)rules.Memory.TotalSeconds}s; size {RedirectScript.MostFlows}; }}\n");
-            if (rules.IsCalm || set == next)
-                _text.Append($"flush set netdev {table} {set}\n");
+            AddSet(set, $"type {family.Type} . inet_service . {family.Type} . inet_service", isEmptied: rules.IsCalm || set == next);
+            AddSet(HashesOf(set), FlowHash.SetType, isEmptied: rules.IsCalm || set == next);
         }
 
-        var remember = $"update @{known} {{ {family.Flow} }}";
-        var begin = rules.EndsGeneration ? $"{remember} update @{next} {{ {family.Flow} }}" : remember;
+        // An update of a full set ends its rule, so hashes are updated by rules without a verdict.
+        string[] learning = rules.EndsGeneration ? [known, next] : [known];
+        var begin = string.Join(' ', learning.Select(Remember));
+        var beginHash = string.Join(' ', learning.Select(RememberHash));
         for (var i = 0; i < rules.Nodes.Length; i++)
         {
+            Rule($"ask{i}", $"meta protocol {ip} {TcpBegins} {beginHash}");
             Rule($"ask{i}", $"meta protocol {ip} {TcpBegins} {begin} accept");
-            Rule($"ask{i}", $"{family.Flow} @{known} {remember} accept");
+            Rule($"ask{i}", $"{family.Flow} @{known} {RememberHash(known)}");
+            Rule($"ask{i}", $"{family.Flow} @{known} {Remember(known)} accept");
+            Rule($"ask{i}", $"{hash.IsError} {hash.OfError} @{HashesOf(known)} accept");
             Rule($"ask{i}", $"meta protocol {ip} goto to{i}");
             if (RedirectScript.GatewayOf(rules.Nodes[i], family.IsV4) is { } gateway)
                 Rule($"to{i}", $"meta protocol {ip} fwd {ip} to {gateway} device \"{device}\"");
         }
 
-        Rule("learn", $"meta protocol {ip} {TcpBegins} {begin}");
+        Rule("learn", $"meta protocol {ip} {TcpBegins} {begin} {beginHash}");
         Rule("here", $"meta l4proto tcp {Deal($"{ip} saddr", "tcp sport", Formers)}");
+        Rule("here", $"{hash.IsTcpError} {Deal(hash.QuotedClient, hash.QuotedClientPort, Formers)}");
         foreach (var chain in (string[])[family.Client, family.Error])
             _text.Append($"add chain netdev {table} {chain}\nflush chain netdev {table} {chain}\n");
         WriteHanding(family.Client, "", $"{ip} saddr", "tcp sport");
         Rule(family.Client, "goto here");
-        WriteHanding(family.Error, family.InnerProtocol, family.InnerAddress, family.InnerPort);
+        WriteHanding(family.Error, hash.QuotedProtocol, hash.QuotedClient, hash.QuotedClientPort);
+        Rule(family.Error, "goto here");
 
         var to = $"{ip} daddr {{ {addresses} }}";
         Rule("ingress", $"{to} meta l4proto {{ tcp, udp }} ether saddr @nodes goto here");
         Rule("ingress", $"{to} meta l4proto {{ tcp, udp }} goto {family.Client}");
-        Rule("ingress", $"{to} {family.ErrorTypes} ether saddr != @nodes goto {family.Error}");
+        Rule("ingress", $"{to} {hash.IsError} ether saddr @nodes goto here");
+        Rule("ingress", $"{to} {hash.IsError} goto {family.Error}");
+
+        string Remember(string set) => $"update @{set} {{ {family.Flow} }}";
+
+        string RememberHash(string set) => $"update @{HashesOf(set)} {{ {hash.OfPacket} }}";
     }
+
+    private void AddSet(string name, string type, bool isEmptied)
+    {
+        _text.Append(CultureInfo.InvariantCulture, $"add set netdev {table} {name} {{ {type}; flags dynamic,timeout;"
+            + $" timeout {(long)rules.Memory.TotalSeconds}s; size {RedirectScript.MostFlows}; }}\n");
+        if (isEmptied)
+            _text.Append($"flush set netdev {table} {name}\n");
+    }
+
+    private static string HashesOf(string set) => $"{set}_hashes";
 
     // UDP goes by the client's address always: only the first fragment of a datagram has a port.
     private void WriteHanding(string chain, string protocol, string address, string port)
@@ -148,15 +177,5 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
         public string Error => $"error{Version}";
 
         public string Flow => $"{Ip} saddr . tcp sport . {Ip} daddr . tcp dport";
-
-        public string ErrorTypes => $"{(IsV4 ? "icmp type { " : "icmpv6 type { packet-too-big, ")}destination-unreachable, time-exceeded, parameter-problem }}";
-
-        // Where the packet that an ICMP error is about has the client's address and port, and what it carries: bits from the beginning of the error, behind
-        // whose eight bytes it stands (RFC 792, RFC 4443).
-        public string InnerAddress => IsV4 ? "@th,192,32" : "@th,256,128";
-
-        public string InnerPort => IsV4 ? "@th,240,16" : "@th,400,16";
-
-        public string InnerProtocol => IsV4 ? "@th,136,8" : "@th,112,8";
     }
 }

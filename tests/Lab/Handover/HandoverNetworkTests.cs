@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
@@ -7,26 +6,23 @@ using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Redundancy;
 using HaActors.Net.Handover;
 using HaActors.Net.Model;
-using SystemNews = HaActors.Net.Link.SystemNews;
 
 namespace HaActors.Lab.Tests.Handover;
 
 /// <summary>What planned moves ask of Linux, with real packets: connections that outlive moves, and nothing left afterwards.</summary>
 public sealed class HandoverNetworkTests
 {
-    private const int Port = 7;
-
     /// <summary>The kernel hands ports out from 32768 on (ip_local_port_range), so that no other client has it.</summary>
     private const int ClientPort = 20_000;
 
-    private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Lifetime = HandoverSite.Lifetime;
 
     [SkippableTheory]
     [InlineData("10.77.0.101/24")]
     [InlineData("fd77::101/64")]
     public void Connections_outlive_two_moves_and_the_way_back_and_nothing_is_left(string address)
     {
-        using var site = new Site(address);
+        using var site = new HandoverSite(address);
         using var first = site.Connect();
         site.Move("h1", "h2");
         using var second = site.Connect();
@@ -48,7 +44,7 @@ public sealed class HandoverNetworkTests
     [SkippableFact]
     public void Vips_of_one_id_and_both_families_are_sent_on_apart()
     {
-        using var site = new Site("10.77.0.101/24");
+        using var site = new HandoverSite("10.77.0.101/24");
         var v6 = site.Vip with { Name = "web6", Addresses = [new IpPrefix(IPAddress.Parse("fd77::101"), 64)] };
         var taker = site.On("h2");
         Assert.True(taker.RedirectAsync(site.Vip, new Neighbour(IPAddress.Parse("10.77.0.11"), null), Lifetime, isOwner: false).Result);
@@ -68,7 +64,7 @@ public sealed class HandoverNetworkTests
     [SkippableFact]
     public void Connection_that_is_used_stays_known_beyond_the_lifetime()
     {
-        using var site = new Site("10.77.0.101/24");
+        using var site = new HandoverSite("10.77.0.101/24");
         // Longer than a busy machine holds the client up.
         var lifetime = TimeSpan.FromSeconds(5);
         site.Move("h1", "h2", lifetime);
@@ -83,7 +79,7 @@ public sealed class HandoverNetworkTests
     [InlineData("fd77::101/64")]
     public void Slots_that_return_bring_no_connection_back_that_has_ended(string address)
     {
-        using var site = new Site(address);
+        using var site = new HandoverSite(address);
         var (h1, h2) = (site.Seat("h1"), site.Seat("h2"));
         site.Spread("h1", h2, SlotRules.Here, generation: 1);
         using (var ended = site.Connect(ClientPort))
@@ -102,7 +98,7 @@ public sealed class HandoverNetworkTests
     [SkippableFact]
     public void Heir_of_a_silent_node_serves_its_new_clients()
     {
-        using var site = new Site("10.77.0.101/24");
+        using var site = new HandoverSite("10.77.0.101/24");
         var (h1, h2) = (site.Seat("h1"), site.Seat("h2"));
         site.Spread("h2", h1, SlotRules.Here, generation: 1);
         site.Spread("h1", h2, holder: 0, generation: 1);
@@ -120,7 +116,7 @@ public sealed class HandoverNetworkTests
     [SkippableFact]
     public void Address_that_returns_brings_no_connection_back_that_has_ended()
     {
-        using var site = new Site("10.77.0.101/24");
+        using var site = new HandoverSite("10.77.0.101/24");
         using var first = site.Connect();
         site.Move("h1", "h2");
         using var second = site.Connect();
@@ -135,7 +131,7 @@ public sealed class HandoverNetworkTests
     [SkippableFact]
     public void Kept_address_is_not_announced()
     {
-        using var site = new Site("10.77.0.101/24");
+        using var site = new HandoverSite("10.77.0.101/24");
         Assert.NotNull(site.On("h1").KeepAsync(site.Vip, Lifetime).Result);
         Shell.Run("ip", "-n", LabNetwork.Namespace("h1"), "addr", "del", "10.77.0.101/24", "dev", "eth0");
         Shell.Run("ip", "-n", LabNetwork.Namespace("h2"), "addr", "add", "10.77.0.101/24", "dev", "eth0");
@@ -146,7 +142,7 @@ public sealed class HandoverNetworkTests
     [SkippableFact]
     public void Time_that_is_over_resets_what_is_left()
     {
-        using var site = new Site("10.77.0.101/24");
+        using var site = new HandoverSite("10.77.0.101/24");
         using var client = site.Connect();
         site.Move("h1", "h2");
         site.On("h1").ForgetAsync(site.Vip, abort: true).Wait();
@@ -160,7 +156,7 @@ public sealed class HandoverNetworkTests
     [InlineData(false)]
     public void What_other_programs_remove_comes_back_and_is_told(bool ownsTables)
     {
-        using var site = new Site("10.77.0.101/24", ownsTables);
+        using var site = new HandoverSite("10.77.0.101/24", ownsTables);
         using var client = site.Connect();
         site.Move("h1", "h2");
         string[] traces = [LabNetwork.Traces("h1"), LabNetwork.Traces("h2")];
@@ -183,7 +179,7 @@ public sealed class HandoverNetworkTests
     [SkippableFact]
     public void Owner_that_is_killed_resets_no_connection_that_another_has()
     {
-        using var site = new Site("10.77.0.101/32");
+        using var site = new HandoverSite("10.77.0.101/32");
         using var client = site.Connect();
         site.Move("h1", "h2");
         Assert.Equal("h1", site.AskWho(client));
@@ -207,7 +203,7 @@ public sealed class HandoverNetworkTests
     [SkippableFact]
     public void Next_run_removes_what_one_that_vanished_has_left()
     {
-        using var site = new Site("10.77.0.101/24", ownsTables: false);
+        using var site = new HandoverSite("10.77.0.101/24", ownsTables: false);
         Assert.NotNull(site.On("h1").KeepAsync(site.Vip, Lifetime).Result);
         Assert.True(site.On("h1").RedirectAsync(site.Vip, new Neighbour(IPAddress.Parse("10.77.0.12"), null), Lifetime, isOwner: false).Result);
         Assert.NotEqual(site.Before, site.Traces());
@@ -235,150 +231,5 @@ public sealed class HandoverNetworkTests
         }
 
         public void Dispose() => _watch.RequestStop();
-    }
-
-    /// <summary>Three machines that answer with their names on one address, whose owner the test moves.</summary>
-    private sealed class Site : IDisposable
-    {
-        private static readonly string[] Hosts = ["h1", "h2", "h3"];
-
-        private readonly IDisposable _network;
-        private readonly SystemNews _news = new();
-        private readonly Dictionary<string, HandoverNetwork> _handovers = [];
-        private readonly List<IDisposable> _servers = [];
-        private readonly string _address;
-
-        public Site(string address, bool ownsTables = true)
-        {
-            _news.Lost += Losses.Enqueue;
-            LabFixture.Require();
-            Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
-            _address = address;
-            _network = LabFixture.Hosts(
-                ("client", "10.77.0.1/24"), ("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("h3", "10.77.0.13/24"));
-            var parts = address.Split('/');
-            Vip = EngineUnderTest.Settings() with { Addresses = [new IpPrefix(IPAddress.Parse(parts[0]), int.Parse(parts[1]))] };
-            Ip("client", "addr", "add", "fd77::1/64", "dev", "eth0", "nodad");
-            foreach (var host in Hosts)
-            {
-                // A way to the client must remain when the address has gone from the interface.
-                Ip(host, "addr", "add", $"fd77::1{host[1]}/64", "dev", "eth0", "nodad");
-                NamespaceThread.Start(host, () => Serve(host)).Join();
-                NamespaceThread.Start(host, () => _handovers[host] = new HandoverNetwork(
-                    "eth0", IPAddress.Parse($"10.77.0.1{host[1]}"), Notices.Add, news: _news, ownsTables: ownsTables)).Join();
-                _handovers[host].ResetAsync().Wait();
-            }
-
-            EngineUnderTest.Await(() => Hosts.All(host => !Output(host, "-6", "addr", "show", "tentative").Contains("fe80", StringComparison.Ordinal)), () => "link-local addresses");
-            Give("h1");
-            Before = Traces();
-        }
-
-        public VipSettings Vip { get; }
-
-        public List<string> Notices { get; } = [];
-
-        public ConcurrentQueue<SystemNews.Loss> Losses { get; } = [];
-
-        /// <summary>Rules, routes, loopback addresses and settings of all three before anything moved.</summary>
-        public string Before { get; }
-
-        public HandoverNetwork On(string host) => _handovers[host];
-
-        public string Traces() => string.Join('\n', Hosts.Select(LabNetwork.Traces));
-
-        /// <summary>As the actors do it: keep, redirect, take, and only then is the former owner's interface without the address.</summary>
-        public void Move(string from, string to, TimeSpan? lifetime = null)
-        {
-            var route = _handovers[from].KeepAsync(Vip, lifetime ?? Lifetime).Result;
-            Assert.True(route is not null, string.Join('\n', Notices));
-            Assert.True(_handovers[to].RedirectAsync(Vip, route, lifetime ?? Lifetime, isOwner: false).Result, string.Join('\n', Notices));
-            Give(to);
-            Ip(from, "addr", "del", _address, "dev", "eth0");
-            Ip("client", "neigh", "flush", "dev", "eth0");
-            _handovers[to].ForgetAsync(Vip, abort: false).Wait();
-        }
-
-        /// <summary>A client that asks anew stands for the gratuitous announcement, which is not these tests' subject.</summary>
-        public void Give(string host)
-        {
-            Ip(host, ["addr", "add", _address, "dev", "eth0", .. _address.Contains(':') ? ["nodad"] : Array.Empty<string>()]);
-            Ip("client", "neigh", "flush", "dev", "eth0");
-        }
-
-        /// <summary>Where a machine takes packets that another one hands it.</summary>
-        public Neighbour Seat(string host) => _handovers[host].KeepAsync(Vip, Lifetime).Result!;
-
-        /// <summary>Has a machine deal all slots to itself or to another one, which it asks for connections that it does not know, and whose heir it is.</summary>
-        public void Spread(string host, Neighbour other, int holder, int generation) => Assert.Null(_handovers[host].SpreadAsync(
-            Vip with { Spread = VipSpread.Connections },
-            new SlotRules([.. Enumerable.Repeat(holder, SlotRules.Count)], [.. Enumerable.Repeat(0, SlotRules.Count)], [other], Lifetime)
-            {
-                Generation = generation,
-                Heirs = [.. Enumerable.Repeat(SlotRules.Here, SlotRules.Count)],
-            }).Result);
-
-        /// <param name="port">The client's; 0: any.</param>
-        public Socket Connect(int port = 0)
-        {
-            Socket? socket = null;
-            NamespaceThread.Start("client", () =>
-            {
-                socket = new Socket(Vip.Addresses[0].Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = 60_000 };
-                // What ends by a reset leaves its port free at once.
-                (socket.LingerState, socket.ExclusiveAddressUse) = (new LingerOption(true, 0), false);
-                socket.Bind(new IPEndPoint(Vip.Addresses[0].Address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
-                socket.Connect(Vip.Addresses[0].Address, Port);
-            }).Join();
-            AskWho(socket!);
-            return socket!;
-        }
-
-        public string AskWho(Socket socket)
-        {
-            socket.Send("?"u8);
-            var buffer = new byte[16];
-            return System.Text.Encoding.ASCII.GetString(buffer, 0, socket.Receive(buffer));
-        }
-
-        public void RemoveTraces()
-        {
-            foreach (var handover in _handovers.Values)
-                handover.ResetAsync().Wait();
-        }
-
-        public void Dispose()
-        {
-            foreach (var handover in _handovers.Values)
-                handover.Dispose();
-            _servers.ForEach(server => server.Dispose());
-            _network.Dispose();
-        }
-
-        private void Serve(string name)
-        {
-            var listener = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp) { DualMode = true };
-            listener.Bind(new IPEndPoint(IPAddress.IPv6Any, Port));
-            listener.Listen();
-            _servers.Add(listener);
-            _ = Task.Run(async () =>
-            {
-                while (true)
-                {
-                    var client = await listener.AcceptAsync();
-                    _servers.Add(client);
-                    _ = Task.Run(async () =>
-                    {
-                        var buffer = new byte[16];
-                        while (await client.ReceiveAsync(buffer) > 0)
-                            await client.SendAsync(System.Text.Encoding.ASCII.GetBytes(name));
-                    });
-                }
-            });
-        }
-
-        private static string Output(string host, params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace(host), .. arguments]);
-
-        private static void Ip(string host, params string[] arguments) => Output(host, arguments);
     }
 }

@@ -1,0 +1,169 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Lab.Measure;
+using HaActors.Lab.Network;
+using HaActors.Lab.Tests.Redundancy;
+using HaActors.Net.Handover;
+using HaActors.Net.Model;
+using SystemNews = HaActors.Net.Link.SystemNews;
+
+namespace HaActors.Lab.Tests.Handover;
+
+/// <summary>Three machines that answer with their names on one address, whose owner the test moves.</summary>
+internal sealed class HandoverSite : IDisposable
+{
+    public const int Port = 7;
+    public const int BulkSize = 8000;
+
+    public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
+
+    private static readonly string[] Hosts = ["h1", "h2", "h3"];
+
+    private readonly IDisposable _network;
+    private readonly SystemNews _news = new();
+    private readonly Dictionary<string, HandoverNetwork> _handovers = [];
+    private readonly List<IDisposable> _servers = [];
+    private readonly string _address;
+
+    public HandoverSite(string address, bool ownsTables = true)
+    {
+        _news.Lost += Losses.Enqueue;
+        LabFixture.Require();
+        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        _address = address;
+        _network = LabFixture.Hosts(
+            ("client", "10.77.0.1/24"), ("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("h3", "10.77.0.13/24"),
+            ("far", "10.99.0.2/24"));
+        var parts = address.Split('/');
+        Vip = EngineUnderTest.Settings() with { Addresses = [new IpPrefix(IPAddress.Parse(parts[0]), int.Parse(parts[1]))] };
+        Ip("client", "addr", "add", "fd77::1/64", "dev", "eth0", "nodad");
+        foreach (var host in Hosts)
+        {
+            // A way to the client must remain when the address has gone from the interface.
+            Ip(host, "addr", "add", $"fd77::1{host[1]}/64", "dev", "eth0", "nodad");
+            NamespaceThread.Start(host, () => Serve(host)).Join();
+            NamespaceThread.Start(host, () => _handovers[host] = new HandoverNetwork(
+                "eth0", IPAddress.Parse($"10.77.0.1{host[1]}"), Notices.Add, news: _news, ownsTables: ownsTables)).Join();
+            _handovers[host].ResetAsync().Wait();
+        }
+
+        EngineUnderTest.Await(() => Hosts.All(host => !Output(host, "-6", "addr", "show", "tentative").Contains("fe80", StringComparison.Ordinal)), () => "link-local addresses");
+        Give("h1");
+        Before = Traces();
+    }
+
+    public VipSettings Vip { get; }
+
+    public List<string> Notices { get; } = [];
+
+    public ConcurrentQueue<SystemNews.Loss> Losses { get; } = [];
+
+    /// <summary>Rules, routes, loopback addresses and settings of all three before anything moved.</summary>
+    public string Before { get; }
+
+    /// <summary>The server's end of the latest connection.</summary>
+    public Socket LastAccepted => (Socket)_servers[^1];
+
+    public HandoverNetwork On(string host) => _handovers[host];
+
+    public string Traces() => string.Join('\n', Hosts.Select(LabNetwork.Traces));
+
+    /// <summary>As the actors do it: keep, redirect, take, and only then is the former owner's interface without the address.</summary>
+    public void Move(string from, string to, TimeSpan? lifetime = null)
+    {
+        var route = _handovers[from].KeepAsync(Vip, lifetime ?? Lifetime).Result;
+        Assert.True(route is not null, string.Join('\n', Notices));
+        Assert.True(_handovers[to].RedirectAsync(Vip, route, lifetime ?? Lifetime, isOwner: false).Result, string.Join('\n', Notices));
+        Give(to);
+        Ip(from, "addr", "del", _address, "dev", "eth0");
+        Ip("client", "neigh", "flush", "dev", "eth0");
+        _handovers[to].ForgetAsync(Vip, abort: false).Wait();
+    }
+
+    /// <summary>A client that asks anew stands for the gratuitous announcement, which is not these tests' subject.</summary>
+    public void Give(string host)
+    {
+        Ip(host, ["addr", "add", _address, "dev", "eth0", .. _address.Contains(':') ? ["nodad"] : Array.Empty<string>()]);
+        Ip("client", "neigh", "flush", "dev", "eth0");
+    }
+
+    /// <summary>Where a machine takes packets that another one hands it.</summary>
+    public Neighbour Seat(string host) => _handovers[host].KeepAsync(Vip, Lifetime).Result!;
+
+    /// <summary>Has a machine deal all slots to itself or to another one, which it asks for connections that it does not know, and whose heir it is.</summary>
+    public void Spread(string host, Neighbour other, int holder, int generation) => Assert.Null(_handovers[host].SpreadAsync(
+        Vip with { Spread = VipSpread.Connections },
+        new SlotRules([.. Enumerable.Repeat(holder, SlotRules.Count)], [.. Enumerable.Repeat(0, SlotRules.Count)], [other], Lifetime)
+        {
+            Generation = generation,
+            Heirs = [.. Enumerable.Repeat(SlotRules.Here, SlotRules.Count)],
+        }).Result);
+
+    /// <param name="port">The client's; 0: any.</param>
+    public Socket Connect(int port = 0, string host = "client", int serverPort = Port)
+    {
+        Socket? socket = null;
+        NamespaceThread.Start(host, () =>
+        {
+            socket = new Socket(Vip.Addresses[0].Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = 60_000 };
+            // What ends by a reset leaves its port free at once.
+            (socket.LingerState, socket.ExclusiveAddressUse) = (new LingerOption(true, 0), false);
+            socket.Bind(new IPEndPoint(Vip.Addresses[0].Address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
+            socket.Connect(Vip.Addresses[0].Address, serverPort);
+        }).Join();
+        AskWho(socket!);
+        return socket!;
+    }
+
+    public string AskWho(Socket socket)
+    {
+        socket.Send("?"u8);
+        var buffer = new byte[16];
+        return System.Text.Encoding.ASCII.GetString(buffer, 0, socket.Receive(buffer));
+    }
+
+    public void RemoveTraces()
+    {
+        foreach (var handover in _handovers.Values)
+            handover.ResetAsync().Wait();
+    }
+
+    public void Dispose()
+    {
+        foreach (var handover in _handovers.Values)
+            handover.Dispose();
+        _servers.ForEach(server => server.Dispose());
+        _network.Dispose();
+    }
+
+    /// <summary>Replies to "?" with a name, to "!" with <see cref="BulkSize"/> bytes, and to zeros not at all.</summary>
+    public void Serve(string name)
+    {
+        var listener = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp) { DualMode = true };
+        listener.Bind(new IPEndPoint(IPAddress.IPv6Any, Port));
+        listener.Listen();
+        _servers.Add(listener);
+        _ = Task.Run(async () =>
+        {
+            while (true)
+            {
+                var client = await listener.AcceptAsync();
+                _servers.Add(client);
+                _ = Task.Run(async () =>
+                {
+                    var buffer = new byte[16];
+                    while (await client.ReceiveAsync(buffer) is > 0 and var length)
+                    {
+                        if (buffer[length - 1] != 0)
+                            await client.SendAsync(buffer[0] == '!' ? new byte[BulkSize] : System.Text.Encoding.ASCII.GetBytes(name));
+                    }
+                });
+            }
+        });
+    }
+
+    private static string Output(string host, params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace(host), .. arguments]);
+
+    public static void Ip(string host, params string[] arguments) => Output(host, arguments);
+}

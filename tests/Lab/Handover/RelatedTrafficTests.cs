@@ -1,0 +1,169 @@
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Lab.Measure;
+using HaActors.Lab.Network;
+using HaActors.Net.Handover;
+using static HaActors.Lab.Tests.Handover.HandoverSite;
+
+namespace HaActors.Lab.Tests.Handover;
+
+/// <summary>A planned move keeps what belongs to a connection: its NAT entry, its ICMP errors and its fragments.</summary>
+public sealed class RelatedTrafficTests
+{
+    private const string V4 = "10.77.0.101/24";
+    private const string V6 = "fd77::101/64";
+    private const int PublishedPort = 8080;
+
+    [SkippableTheory]
+    [InlineData(V4, "dnat ip to 10.99.0.2:7", "far")]
+    [InlineData(V6, "dnat ip6 to [fd99::2]:7", "far")]
+    [InlineData(V4, "redirect to :7", "h1")]
+    public void Translated_connection_is_counted_and_survives_a_move_and_the_move_back(string vip, string translation, string server)
+    {
+        using var site = new HandoverSite(vip);
+        Route(through: "h1");
+        NamespaceThread.Start("far", () => site.Serve("far")).Join();
+        Run("h1", "nft", "add table inet docker; add chain inet docker in { type nat hook prerouting priority -100; };"
+            + $" add rule inet docker in fib daddr type local tcp dport {PublishedPort} {translation}");
+        using var client = site.Connect(serverPort: PublishedPort);
+
+        site.Move("h1", "h2");
+        Assert.Equal(1, site.On("h1").CountAsync(site.Vip).Result);
+        Assert.Equal(server, site.AskWho(client));
+        site.Move("h2", "h1");
+        site.On("h2").DirectAsync(site.Vip).Wait();
+        Assert.Equal(server, site.AskWho(client));
+    }
+
+    [SkippableTheory]
+    [InlineData(V4)]
+    [InlineData(V6)]
+    public void Path_mtu_discovery_works_on_the_previous_and_on_the_new_owner(string vip)
+    {
+        using var site = new HandoverSite(vip);
+        RouteThroughClient();
+        using var before = site.Connect(host: "far");
+        site.Move("h1", "h2");
+        using var after = site.Connect(host: "far");
+        NarrowPathToFar();
+
+        Download(before);
+        Download(after);
+    }
+
+    /// <summary>The client sends nothing after the move, so only the hash computed in user space can match the error.</summary>
+    [SkippableTheory]
+    [InlineData(V4)]
+    [InlineData(V6)]
+    public void Path_mtu_discovery_works_for_an_idle_connection_that_the_new_owner_already_had(string vip)
+    {
+        using var site = new HandoverSite(vip);
+        RouteThroughClient();
+        using var idle = site.Connect(host: "far");
+        Assert.True(site.On("h1").RedirectAsync(site.Vip, site.Seat("h2"), Lifetime, isOwner: false).Result);
+        NarrowPathToFar();
+
+        site.LastAccepted.Send(new byte[BulkSize]);
+
+        ReceiveBulk(idle);
+    }
+
+    [SkippableTheory]
+    [InlineData(V4)]
+    [InlineData(V6)]
+    public void Path_mtu_discovery_works_on_the_previous_and_on_the_new_holder_of_a_slot(string vip)
+    {
+        using var site = new HandoverSite(vip);
+        RouteThroughClient();
+        var (h1, h2) = (site.Seat("h1"), site.Seat("h2"));
+        site.Spread("h2", h1, SlotRules.Here, generation: 1);
+        site.Spread("h1", h2, holder: 0, generation: 1);
+        using var before = site.Connect(host: "far");
+        site.Spread("h1", h2, SlotRules.Here, generation: 2);
+        using var after = site.Connect(host: "far");
+        Assert.Equal(["h2", "h1"], new[] { before, after }.Select(site.AskWho));
+        NarrowPathToFar();
+
+        Download(before);
+        Download(after);
+    }
+
+    [SkippableFact]
+    public void Fragments_reach_the_node_that_has_their_connection()
+    {
+        const int mtuDiscover = 10;     // IP_MTU_DISCOVER, linux/in.h; 0 lets routers fragment
+        using var site = new HandoverSite(V4);
+        RouteThroughClient();
+        using var before = site.Connect(host: "far");
+        site.Move("h1", "h2");
+        using var after = site.Connect(host: "far");
+        Ip("client", "route", "add", "10.77.0.101", "dev", "eth0", "mtu", "lock", "600");
+
+        foreach (var (socket, node) in new[] { (before, "h1"), (after, "h2") })
+        {
+            socket.SetRawSocketOption(0, mtuDiscover, new byte[sizeof(int)]);
+            socket.Send(new byte[1200]);
+            Assert.Equal(node, site.AskWho(socket));
+        }
+    }
+
+    [SkippableFact]
+    public void New_owner_can_connect_from_the_vip()
+    {
+        using var site = new HandoverSite(V4);
+        NamespaceThread.Start("client", () => site.Serve("client")).Join();
+        site.Move("h1", "h2");
+
+        NamespaceThread.Start("h2", () =>
+        {
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            socket.SendTimeout = socket.ReceiveTimeout = (int)LabFixture.AnswerLimit.TotalMilliseconds;
+            socket.Bind(new IPEndPoint(site.Vip.Addresses[0].Address, 0));
+            socket.Connect("10.77.0.1", Port);
+            Assert.Equal("client", site.AskWho(socket));
+        }).Join();
+    }
+
+    private static void RouteThroughClient()
+    {
+        Route(through: "client");
+        foreach (var node in (string[])["h1", "h2"])
+        {
+            Run(node, "sysctl", "-qw", "net.ipv6.conf.eth0.accept_redirects=0");
+            Ip(node, "route", "add", "10.99.0.0/24", "via", "10.77.0.1");
+            Ip(node, "route", "add", "fd99::/64", "via", "fd77::1");
+        }
+    }
+
+    /// <summary>Makes a host the router of the host "far".</summary>
+    private static void Route(string through)
+    {
+        Run(through, "sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1");
+        Run("far", "sysctl", "-qw", "net.ipv6.conf.eth0.accept_redirects=0");
+        Ip(through, "addr", "add", "10.99.0.1/24", "dev", "eth0");
+        Ip(through, "addr", "add", "fd99::1/64", "dev", "eth0", "nodad");
+        Ip("far", "addr", "add", "fd99::2/64", "dev", "eth0", "nodad");
+        Ip("far", "route", "add", "default", "via", "10.99.0.1");
+        Ip("far", "-6", "route", "add", "default", "via", "fd99::1");
+    }
+
+    private static void NarrowPathToFar()
+    {
+        Ip("client", "route", "add", "10.99.0.2", "dev", "eth0", "mtu", "lock", "1280");
+        Ip("client", "route", "add", "fd99::2", "dev", "eth0", "mtu", "lock", "1280");
+    }
+
+    private static void Download(Socket socket)
+    {
+        socket.Send("!"u8);
+        ReceiveBulk(socket);
+    }
+
+    private static void ReceiveBulk(Socket socket)
+    {
+        using var stream = new NetworkStream(socket) { ReadTimeout = (int)LabFixture.AnswerLimit.TotalMilliseconds };
+        stream.ReadExactly(new byte[BulkSize]);
+    }
+
+    private static void Run(string host, params string[] command) => Shell.Run("ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]);
+}
