@@ -1,11 +1,12 @@
 using System.CommandLine;
+using HaActors.Lab.Explore;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Story;
 
 namespace HaActors.Lab;
 
-/// <summary>The lab: <c>./ha lab [SCENARIO] [--keep]</c>, <c>./ha lab down</c>.</summary>
+/// <summary>The lab: <c>./ha lab [SCENARIO] [--keep]</c>, <c>./ha lab explore</c>, <c>./ha lab down</c>.</summary>
 internal static class Program
 {
     private static readonly Dictionary<string, (string Summary, int Nodes, int Addresses, bool TwoNetworks, Action<StoryTeller, LabSite> Tell)> Scenarios = new()
@@ -46,6 +47,10 @@ internal static class Program
         }));
         root.Add(down);
 
+        var explore = new ExploreCommand();
+        explore.SetAction(parsed => Guarded(() => explore.Run(parsed, Artifacts())));
+        root.Add(explore);
+
         var host = new Argument<string>("host");
         var endpoints = new Argument<string[]>("endpoints");
         var serve = new Command("serve", "the web servers of one node") { host, endpoints };
@@ -57,10 +62,8 @@ internal static class Program
 
     private static int Play(string scenario, bool keep, string earlier)
     {
-        if (Environment.UserName != "root")
-            throw new LabException("the lab makes network namespaces: run it as root (CAP_SYS_ADMIN, CAP_NET_ADMIN)");
-
-        var programs = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "bin"));
+        LabNetwork.DemandRoot();
+        var programs = Path.Combine(Artifacts(), "bin");
         if (scenario == "upgrade" && earlier.Length == 0)
             throw new LabException("of which version? ./ha lab upgrade builds it");
         var story = new StoryTeller();
@@ -97,6 +100,15 @@ internal static class Program
 
         Remove();
         return held ? 0 : 1;
+    }
+
+    /// <summary>The folder that this program was published or built into, at any depth.</summary>
+    private static string Artifacts()
+    {
+        var folder = new DirectoryInfo(AppContext.BaseDirectory);
+        while (folder is { Name: not "artifacts" })
+            folder = folder.Parent;
+        return folder?.FullName ?? throw new LabException($"{AppContext.BaseDirectory} is not inside a folder named artifacts: run ./ha lab");
     }
 
     private static int Guarded(Func<int> action)

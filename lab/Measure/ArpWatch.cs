@@ -93,7 +93,8 @@ public sealed class ArpWatch
         _claims[address] = new Claim(mac, now, claim.Mac, since, claim.Seen);
     }
 
-    private static byte[] Request(byte[] mac, IPAddress own, IPAddress target)
+    /// <summary>A broadcast ARP request.</summary>
+    internal static byte[] Request(byte[] mac, IPAddress own, IPAddress target)
     {
         var frame = new byte[FrameLength];
         frame.AsSpan(0, 6).Fill(0xff);

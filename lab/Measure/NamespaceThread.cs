@@ -6,7 +6,7 @@ namespace HaActors.Lab.Measure;
 internal sealed class NamespaceThread
 {
     private readonly Thread _thread;
-    private Exception? _failure;
+    private volatile Exception? _failure;
 
     private NamespaceThread(string host, Action body)
     {
@@ -35,7 +35,14 @@ internal sealed class NamespaceThread
     /// <summary>Waits for the end of the body and passes on what it threw.</summary>
     public void Join()
     {
-        _thread.Join();
+        Wait();
+        ThrowIfFailed();
+    }
+
+    public void Wait() => _thread.Join();
+
+    public void ThrowIfFailed()
+    {
         if (_failure is not null)
             throw new LabException($"measuring failed: {_failure.Message}");
     }

@@ -12,7 +12,14 @@ public readonly record struct ProcessorShare(TimeSpan Ran, TimeSpan Waited)
     /// <param name="names">Of the threads that count; none: all do.</param>
     public static ProcessorShare Of(IEnumerable<int> processes, params string[] names)
     {
-        long ran = 0, waited = 0;
+        var shares = ByThread(processes, names).Select(pair => pair.Share).ToList();
+        return new ProcessorShare(new TimeSpan(shares.Sum(share => share.Ran.Ticks)), new TimeSpan(shares.Sum(share => share.Waited.Ticks)));
+    }
+
+    /// <summary>The same for each thread, which is identified by its folder in /proc.</summary>
+    public static List<(string Thread, ProcessorShare Share)> ByThread(IEnumerable<int> processes, params string[] names)
+    {
+        List<(string, ProcessorShare)> shares = [];
         foreach (var thread in processes.SelectMany(Threads))
         {
             try
@@ -22,8 +29,7 @@ public readonly record struct ProcessorShare(TimeSpan Ran, TimeSpan Waited)
 
                 // Nanoseconds on a processor, nanoseconds in the queue, turns: Documentation/scheduler/sched-stats.rst.
                 var words = File.ReadAllText($"{thread}/schedstat").Split(' ');
-                ran += long.Parse(words[0], CultureInfo.InvariantCulture);
-                waited += long.Parse(words[1], CultureInfo.InvariantCulture);
+                shares.Add((thread, new ProcessorShare(Nanoseconds(words[0]), Nanoseconds(words[1]))));
             }
             catch (IOException)
             {
@@ -31,8 +37,10 @@ public readonly record struct ProcessorShare(TimeSpan Ran, TimeSpan Waited)
             }
         }
 
-        return new ProcessorShare(TimeSpan.FromMicroseconds(ran / 1000), TimeSpan.FromMicroseconds(waited / 1000));
+        return shares;
     }
+
+    private static TimeSpan Nanoseconds(string text) => new(long.Parse(text, CultureInfo.InvariantCulture) / TimeSpan.NanosecondsPerTick);
 
     private static string[] Threads(int process)
     {

@@ -36,6 +36,13 @@ public static class LabNetwork
     /// <summary>Full namespace name of a host of the lab.</summary>
     public static string Namespace(string host) => Prefix + host;
 
+    /// <exception cref="LabException">The process does not run as root.</exception>
+    public static void DemandRoot()
+    {
+        if (Environment.UserName != "root")
+            throw new LabException("the lab makes network namespaces: run it as root (CAP_SYS_ADMIN, CAP_NET_ADMIN)");
+    }
+
     /// <exception cref="LabException">There is a lab of this name already.</exception>
     public static void DemandNone()
     {
@@ -114,6 +121,9 @@ public static class LabNetwork
         if (Name.Any(c => !char.IsAsciiLetterOrDigit(c)))
             throw new LabException($"HA_LAB = {Name}: must be letters and digits");
     }
+
+    /// <summary>Runs nftables commands on the switch.</summary>
+    public static void FilterSwitch(string commands) => Ip("netns", "exec", Switch, "nft", commands);
 
     /// <summary>Pulls or plugs a host's cable at the switch; the host sees its carrier go and come.</summary>
     public static void SetCable(string host, bool plugged) =>

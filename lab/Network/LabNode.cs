@@ -55,6 +55,10 @@ public sealed class LabNode(string name, string address, string programs, string
 
         """);
 
+    /// <summary>Gives the node a state folder that survives its restarts, as systemd's StateDirectory does.</summary>
+    public void UseStateFolder() =>
+        Environment.Add($"STATE_DIRECTORY={Directory.CreateDirectory(Path.Combine(LabNetwork.StateFolder, $"{name}.state")).FullName}");
+
     /// <param name="wrapper">Program, with its arguments, that starts the node in its stead; empty: none.</param>
     public void Start(params string[] wrapper)
     {

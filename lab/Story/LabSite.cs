@@ -14,7 +14,8 @@ public sealed class LabSite : IDisposable
     /// <summary>Another machine, which floats no address and runs no service.</summary>
     public const string Watcher = "watcher";
 
-    private const string WatcherAddress = "10.77.0.2";
+    public const string WatcherAddress = "10.77.0.2";
+
     private const int ServicePort = 80;
     private const int SecurePort = 443;
 

@@ -1,0 +1,118 @@
+using System.Collections.Concurrent;
+using HaActors.Lab.Explore.Commands;
+using HaActors.Lab.Explore.Probes;
+using HaActors.Lab.Network;
+using HaActors.Lab.Story;
+
+namespace HaActors.Lab.Explore;
+
+/// <summary>The namespaces and nodes that faults act on. The steps of a round call it concurrently.</summary>
+internal sealed class ExploreSite : IDisposable
+{
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+
+    private readonly IReadOnlyList<string> _names;
+
+    /// <summary>Held while a process starts or ends: a SIGHUP would end a process that has not installed its handler yet.</summary>
+    private readonly Dictionary<string, Lock> _lifecycle;
+
+    private readonly ConcurrentDictionary<string, int> _inService = new();
+    private readonly Lock _config = new();
+
+    /// <summary>Creates the network and the configuration. The nodes are not started.</summary>
+    /// <param name="programs">The folder of haactors and pbm.</param>
+    public ExploreSite(string programs, int nodes)
+    {
+        _names = SiteLayout.NodeNames(nodes);
+        _lifecycle = _names.ToDictionary(name => name, _ => new Lock());
+        Nodes = [.. _names.Select(name => new LabNode(name, SiteLayout.AddressOf(name), programs))];
+
+        var hosts = Nodes.ToDictionary(node => node.Name, node => $"{node.Address}/24");
+        hosts[LabSite.Client] = "10.77.0.1/24";
+        hosts[LabSite.Watcher] = $"{LabSite.WatcherAddress}/24";
+        hosts[SiteLayout.Servers] = $"{SiteLayout.ServerAddress}/24";
+        LabNetwork.Create(hosts);
+        Shell.Run(Path.Combine(programs, "haactors"), "cluster-key", LabSite.ClusterKey);
+        WriteConfig(revision: 0);
+        foreach (var node in Nodes)
+        {
+            node.WriteConfig(SharedConfig);
+            node.UseStateFolder();
+            // Recompiling hot code takes a third of the CPU time of a process that lives for a minute. The number is hexadecimal.
+            node.Environment.Add("DOTNET_TC_CallCountThreshold=1000");
+        }
+    }
+
+    public IReadOnlyList<LabNode> Nodes { get; }
+
+    public CommandLedger Ledger { get; } = new();
+
+    /// <summary>What the steps did, for the report.</summary>
+    public Recording<TimelineEntry> Timeline { get; } = new();
+
+    /// <summary>The processes of the nodes that have finished starting.</summary>
+    public IEnumerable<int> ProcessesInService => _inService.Values;
+
+    private static string SharedConfig => Path.Combine(LabNetwork.StateFolder, "cluster.conf");
+
+    public LabNode Node(string name) => Nodes.First(node => node.Name == name);
+
+    public void Note(string text) => Timeline.Add(new TimelineEntry(Clock.Now, text));
+
+    /// <summary>Starts a node and waits until it is in service, which means that it reports a status.</summary>
+    public void Start(string name)
+    {
+        lock (_lifecycle[name])
+        {
+            var (node, deadline) = (Node(name), Clock.Now + StartTimeout);
+            node.Start();
+            while (node.Show("status").Count == 0)
+            {
+                if (!node.IsRunning || Clock.Now > deadline)
+                    throw new LabException($"{name} {(node.IsRunning ? $"reported no status within {StartTimeout.TotalSeconds} s" : "exited")} after its start");
+                Thread.Sleep(200);
+            }
+
+            _inService[name] = node.ProcessId;
+        }
+    }
+
+    /// <summary>Ends a node by SIGTERM or SIGKILL and waits for its exit.</summary>
+    public void Stop(string name, bool gracefully)
+    {
+        lock (_lifecycle[name])
+        {
+            _inService.TryRemove(name, out _);
+            if (!gracefully)
+                Node(name).Kill();
+            else if (Node(name).Stop() is not 0 and var status)
+                throw new LabException($"{name} exited with status {status} after SIGTERM");
+        }
+    }
+
+    /// <summary>Sends a signal to a node, unless it is down.</summary>
+    public void Signal(string name, int signal)
+    {
+        lock (_lifecycle[name])
+        {
+            if (_inService.TryGetValue(name, out var process))
+                LabNative.Signal(process, signal);
+        }
+    }
+
+    /// <summary>Replaces the shared file atomically, because a node may be reading it.</summary>
+    public void WriteConfig(int revision)
+    {
+        lock (_config)
+        {
+            File.WriteAllText($"{SharedConfig}.new", SiteLayout.Config(_names, revision));
+            File.Move($"{SharedConfig}.new", SharedConfig, overwrite: true);
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (var node in Nodes)
+            node.Dispose();
+    }
+}

@@ -1,0 +1,100 @@
+using HaActors.Lab.Explore.Invariants;
+using HaActors.Lab.Explore.Probes;
+using HaActors.Lab.Network;
+
+namespace HaActors.Lab.Explore;
+
+/// <summary>Runs schedules, each on a new site under the current <see cref="LabNetwork.Name"/>, and reports every round.</summary>
+/// <param name="programs">The folder of haactors and pbm.</param>
+/// <param name="evidenceFolder">Gets a subfolder with the logs of each schedule that does not pass.</param>
+internal sealed class Explorer(string programs, string evidenceFolder, TextWriter output)
+{
+    /// <summary>No round begins after this time.</summary>
+    public DateTime Deadline { get; init; } = DateTime.MaxValue;
+
+    /// <returns>The outcome of each round that ran. A start that does not pass counts as a round.</returns>
+    public List<Outcome> Run(Schedule schedule)
+    {
+        LabNetwork.DemandNone();
+        output.WriteLine($"== {schedule.Name}: {schedule.Nodes} nodes");
+        List<Outcome> outcomes = [];
+        List<string> report = [schedule.ToString()];
+        try
+        {
+            try
+            {
+                RunRounds(schedule, outcomes, report);
+            }
+            catch (LabException e)
+            {
+                Report("aborted", new RoundResult(Outcome.Failed, [e.Message]), report);
+                outcomes.Add(Outcome.Failed);
+            }
+
+            if (outcomes.Contains(Outcome.Failed))
+                output.WriteLine($"FAILED {schedule}\nTo repeat it: ./ha lab explore {schedule.Name}");
+            if (outcomes.Any(outcome => outcome != Outcome.Passed))
+                output.WriteLine($"Timeline and logs: {KeepEvidence(schedule, report)}");
+            return outcomes;
+        }
+        finally
+        {
+            LabNetwork.Remove();
+        }
+    }
+
+    private void RunRounds(Schedule schedule, List<Outcome> outcomes, List<string> report)
+    {
+        using var site = new ExploreSite(programs, schedule.Nodes);
+        using var probes = new SiteProbes(site);
+        var runner = new RoundRunner(site, probes);
+        var recovery = new Recovery();
+        var record = runner.Start();
+        if (recovery.Check(record).Any())
+        {
+            Judge("start", record, [recovery]);
+            return;
+        }
+
+        foreach (var (index, round) in schedule.Rounds.Index().TakeWhile(_ => Clock.Now < Deadline))
+        {
+            output.WriteLine($"round {index + 1}{round}");
+            record = runner.Run(round);
+            Judge($"round {index + 1}", record, Invariant.All);
+            // The next round would only report the same broken cluster again.
+            if (recovery.Check(record).Any())
+                return;
+        }
+
+        void Judge(string title, RoundRecord judged, IEnumerable<Invariant> invariants)
+        {
+            var result = RoundResult.Of(judged, invariants);
+            outcomes.Add(result.Outcome);
+            Report(title, result, report, Summary(judged));
+            report.AddRange(Timeline.Of(judged));
+        }
+    }
+
+    private void Report(string title, RoundResult result, List<string> report, string summary = "")
+    {
+        string[] lines = [$"  {title}: {result.Outcome.ToString().ToLowerInvariant()}{summary}", .. result.Details.Select(line => $"    {line}")];
+        output.WriteLine(string.Join('\n', lines));
+        report.AddRange(["", .. lines]);
+    }
+
+    private static string Summary(RoundRecord round) =>
+        $" ({round.Requests.Count(request => request.Error is not null)} of {round.Requests.Count} requests failed, {round.Losses.Count} connections lost, "
+        + $"{round.Settings.Count} settings checked, {(round.End - round.Healed).TotalSeconds:0} s after healing, "
+        + $"{round.StalledBetween(DateTime.MinValue, round.End).TotalSeconds:0.0} s of machine stalls)";
+
+    private string KeepEvidence(Schedule schedule, List<string> report)
+    {
+        var name = $"{schedule.Name.Replace("--", "").Replace(' ', '-')}-{Clock.Now:yyyyMMdd-HHmmss}-{LabNetwork.Name}";
+        var folder = Directory.CreateDirectory(Path.Combine(evidenceFolder, name)).FullName;
+        File.WriteAllLines(Path.Combine(folder, "timeline.txt"), report);
+        var files = Directory.Exists(LabNetwork.StateFolder) ? Directory.GetFiles(LabNetwork.StateFolder) : [];
+        foreach (var file in files.Where(file => Path.GetExtension(file) is ".log" or ".conf"))
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)));
+        return folder;
+    }
+}

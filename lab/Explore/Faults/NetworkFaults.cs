@@ -1,0 +1,90 @@
+using System.Security.Cryptography;
+using System.Text;
+using HaActors.Lab.Network;
+
+namespace HaActors.Lab.Explore.Faults;
+
+/// <summary>Frames that the switch drops. The hosts keep their carrier, and their own packet filters are not touched.</summary>
+internal abstract record SwitchFault : Fault
+{
+    /// <summary>nftables matches for the frames to drop. A port of the switch has the name of its host.</summary>
+    protected abstract IEnumerable<string> Matches { get; }
+
+    /// <summary>A table for each fault, so that overlapping faults heal independently.</summary>
+    private string Table => $"bridge f{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(Description)), 0, 8)}";
+
+    public override void Inject(ExploreSite site) => LabNetwork.FilterSwitch(
+        $"add table {Table}; add chain {Table} frames {{ type filter hook forward priority 0; }}"
+        + string.Concat(Matches.Select(match => $"; add rule {Table} frames {match} drop")));
+
+    public override void Heal(ExploreSite site) => LabNetwork.FilterSwitch($"delete table {Table}");
+
+    protected static string Ports(IEnumerable<string> hosts) => $"{{ {string.Join(", ", hosts.Select(host => $"\"{host}\""))} }}";
+
+    protected static string[] Between(IEnumerable<string> some, IEnumerable<string> others) =>
+        [$"iifname {Ports(some)} oifname {Ports(others)}", $"iifname {Ports(others)} oifname {Ports(some)}"];
+
+    protected static string Crossing(IEnumerable<string> nodes, Direction direction) => direction == Direction.Inbound
+        ? $"iifname != {Ports(nodes)} oifname {Ports(nodes)}"
+        : $"iifname {Ports(nodes)} oifname != {Ports(nodes)}";
+}
+
+/// <summary>Seen from the nodes that are cut off.</summary>
+internal enum Direction
+{
+    Inbound,
+    Outbound,
+}
+
+/// <summary>The nodes reach each other and nothing else. The client and the servers stay with the other nodes.</summary>
+internal sealed record Partition(IReadOnlyList<string> Nodes) : SwitchFault
+{
+    public override string Description => $"partition {string.Join('+', Nodes)} off";
+
+    public override IReadOnlyList<string> Disturbs => Nodes;
+
+    protected override IEnumerable<string> Matches => [Crossing(Nodes, Direction.Inbound), Crossing(Nodes, Direction.Outbound)];
+}
+
+/// <summary>A <see cref="Partition"/> that drops the frames of one direction only.</summary>
+internal sealed record OneWayPartition(IReadOnlyList<string> Nodes, Direction Dropped) : SwitchFault
+{
+    public override string Description => $"drop all frames {(Dropped == Direction.Inbound ? "to" : "from")} {string.Join('+', Nodes)}";
+
+    public override IReadOnlyList<string> Disturbs => Nodes;
+
+    protected override IEnumerable<string> Matches => [Crossing(Nodes, Dropped)];
+}
+
+/// <summary>Adverts, heartbeats and client traffic still pass, so no node counts as disturbed.</summary>
+internal sealed record BlockedClusterPort(IReadOnlyList<string> Some, IReadOnlyList<string> Others) : SwitchFault
+{
+    public override string Description => Some.SequenceEqual(Others)
+        ? "block the cluster port between all nodes"
+        : $"block the cluster port between {string.Join('+', Some)} and {string.Join('+', Others)}";
+
+    protected override IEnumerable<string> Matches =>
+        Between(Some, Others).SelectMany(path => new[] { $"{path} tcp sport 4053", $"{path} tcp dport 4053" });
+}
+
+/// <summary>Random loss between a node and its peers. Clients lose no frames, because no node could report or prevent that.</summary>
+internal sealed record PacketLoss(string Node, IReadOnlyList<string> Peers, int Percent) : SwitchFault
+{
+    public override string Description => $"lose {Percent} % of the frames between {Node} and its peers";
+
+    public override IReadOnlyList<string> Disturbs => [Node];
+
+    protected override IEnumerable<string> Matches => Between([Node], Peers).Select(path => $"{path} numgen random mod 100 < {Percent}");
+}
+
+/// <summary>Unlike in a <see cref="Partition"/>, the node sees its carrier go down.</summary>
+internal sealed record PulledCable(string Node) : Fault
+{
+    public override string Description => $"pull the cable of {Node}";
+
+    public override IReadOnlyList<string> Disturbs => [Node];
+
+    public override void Inject(ExploreSite site) => LabNetwork.SetCable(Node, plugged: false);
+
+    public override void Heal(ExploreSite site) => LabNetwork.SetCable(Node, plugged: true);
+}

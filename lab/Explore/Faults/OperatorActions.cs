@@ -1,0 +1,29 @@
+using HaActors.Lab.Explore.Commands;
+using HaActors.Lab.Network;
+
+namespace HaActors.Lab.Explore.Faults;
+
+/// <summary>A new revision of the shared file, and SIGHUP for every node that is running.</summary>
+internal sealed record Reload(int Revision) : Fault
+{
+    public override string Description => $"reload revision {Revision}";
+
+    public override void Inject(ExploreSite site)
+    {
+        site.WriteConfig(Revision);
+        Concurrently.ForEach(site.Nodes, node => site.Signal(node.Name, LabNative.SigHangUp));
+    }
+}
+
+/// <summary>A <c>pbm</c> command on one node. Exit status 0 is the acknowledgement.</summary>
+internal sealed record OperatorCommand(string Via, Setting Setting, string Value) : Fault
+{
+    public override string Description => $"on {Via}: pbm {Setting.Command(Value)}";
+
+    public override void Inject(ExploreSite site)
+    {
+        var (status, output, error) = site.Node(Via).Pbm(Setting.Command(Value).Split(' '));
+        site.Ledger.Record(Setting, Value, acknowledged: status == 0, $"{Description} ({Clock.Format(Clock.Now)})");
+        site.Note($"{Description}: exit status {status}: {(output + error).Trim().ReplaceLineEndings("; ")}");
+    }
+}

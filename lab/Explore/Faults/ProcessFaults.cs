@@ -1,0 +1,47 @@
+using HaActors.Lab.Network;
+
+namespace HaActors.Lab.Explore.Faults;
+
+/// <summary>A fault of the nodes' processes. Their kernels and state folders are not affected.</summary>
+internal abstract record ProcessFault(IReadOnlyList<string> Nodes) : Fault
+{
+    public override IReadOnlyList<string> Disturbs => Nodes;
+
+    public override bool ConflictsWith(Fault other) => other is ProcessFault && other.Disturbs.Intersect(Nodes).Any();
+
+    public override void Heal(ExploreSite site) => Concurrently.ForEach(Nodes, site.Start);
+}
+
+/// <summary>SIGKILL, and a new start.</summary>
+internal sealed record Kill(string Node) : ProcessFault([Node])
+{
+    public override string Description => $"kill {Node}";
+
+    public override void Inject(ExploreSite site) => site.Stop(Node, gracefully: false);
+}
+
+/// <summary>SIGTERM, and a new start.</summary>
+internal sealed record Restart(string Node) : ProcessFault([Node])
+{
+    public override string Description => $"stop {Node}";
+
+    public override void Inject(ExploreSite site) => site.Stop(Node, gracefully: true);
+}
+
+/// <summary>SIGKILL for every node at the same time, and a new start.</summary>
+internal sealed record PowerCut(IReadOnlyList<string> Nodes) : ProcessFault(Nodes)
+{
+    public override string Description => "kill all nodes";
+
+    public override void Inject(ExploreSite site) => Concurrently.ForEach(Nodes, node => site.Stop(node, gracefully: false));
+}
+
+/// <summary>SIGSTOP and SIGCONT: the process stalls while its kernel continues to respond.</summary>
+internal sealed record Freeze(string Node) : ProcessFault([Node])
+{
+    public override string Description => $"freeze {Node}";
+
+    public override void Inject(ExploreSite site) => site.Signal(Node, LabNative.SigStop);
+
+    public override void Heal(ExploreSite site) => site.Signal(Node, LabNative.SigContinue);
+}

@@ -1,0 +1,16 @@
+using System.Runtime.InteropServices;
+using HaActors.Lab.Network;
+
+namespace HaActors.Lab.Explore;
+
+/// <summary>Removes the lab when a signal ends this process. The nodes have sessions of their own and would keep running.</summary>
+internal sealed class InterruptCleanup : IDisposable
+{
+    private readonly List<PosixSignalRegistration> _registrations =
+    [
+        .. new[] { PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP }
+            .Select(signal => PosixSignalRegistration.Create(signal, _ => LabNetwork.Remove())),
+    ];
+
+    public void Dispose() => _registrations.ForEach(registration => registration.Dispose());
+}

@@ -1,0 +1,26 @@
+using HaActors.Lab.Explore.Probes;
+
+namespace HaActors.Lab.Explore.Invariants;
+
+/// <summary>A connection is lost only if a fault hit its own node, or hit the owner of its address, which forwards its packets.</summary>
+internal sealed class ConnectionsSurvive() : Invariant("connections on undisturbed nodes survive")
+{
+    /// <summary>Owners are sampled, so a node counts as the owner if it was seen as such this close to the injection.</summary>
+    private static readonly TimeSpan SamplingError = OwnerProbe.Interval * 2;
+
+    /// <summary>The client notices a reset with its next request.</summary>
+    private static readonly TimeSpan DetectionTime = TimeSpan.FromMilliseconds(500);
+
+    public override IEnumerable<Violation> Check(RoundRecord round) =>
+        from loss in round.Losses
+        where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost) && !WasOwnerHit(round, loss)
+        select Violated(
+            loss.Lost - DetectionTime, loss.Lost, TakeoverTime,
+            $"a connection to {loss.Address} through {loss.Node}, opened at {Clock.Format(loss.Opened)}, "
+            + $"failed at {Clock.Format(loss.Lost)}: {loss.Error}");
+
+    private static bool WasOwnerHit(RoundRecord round, LostConnection loss) => round.Disturbances.Any(fault =>
+        loss.Opened <= fault.Injected && fault.Injected <= loss.Lost
+        && round.Owners.Any(sample =>
+            sample.Address == loss.Address && (sample.Time - fault.Injected).Duration() <= SamplingError && sample.Owners.Contains(fault.Node)));
+}

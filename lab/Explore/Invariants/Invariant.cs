@@ -1,0 +1,42 @@
+namespace HaActors.Lab.Explore.Invariants;
+
+/// <summary>A promise of the product, checked against the record of each round. A new one also needs a line in <see cref="All"/>.</summary>
+internal abstract class Invariant(string name)
+{
+    /// <summary>Three adverts. A node that stalls for this long rightly loses its addresses, and the connections with them.</summary>
+    protected static readonly TimeSpan TakeoverTime = TimeSpan.FromMilliseconds(150);
+
+    public static IReadOnlyList<Invariant> All { get; } =
+        [new OneOwner(), new StableOwners(), new CommandsHold(), new ConnectionsSurvive(), new ClientsServed(), new HonestStatus(), new Recovery()];
+
+    public abstract IEnumerable<Violation> Check(RoundRecord round);
+
+    protected Violation Violated(DateTime from, DateTime to, TimeSpan margin, string evidence) => new(name, from, to, margin, evidence);
+
+    protected static string Span(DateTime from, DateTime to) => $"from {Clock.Format(from)} for {(to - from).TotalSeconds:0.0} s";
+
+    /// <summary>The longest sequences of consecutive items that match.</summary>
+    protected static IEnumerable<List<T>> Runs<T>(IEnumerable<T> items, Func<T, bool> matches)
+    {
+        List<T> run = [];
+        foreach (var item in items)
+        {
+            if (matches(item))
+            {
+                run.Add(item);
+            }
+            else if (run.Count > 0)
+            {
+                yield return run;
+                run = [];
+            }
+        }
+
+        if (run.Count > 0)
+            yield return run;
+    }
+}
+
+/// <summary>One way in which a round broke an invariant.</summary>
+/// <param name="Margin">Stalls of the machine that add up to this much could have caused it.</param>
+internal sealed record Violation(string Invariant, DateTime From, DateTime To, TimeSpan Margin, string Evidence);

@@ -1,0 +1,28 @@
+using HaActors.Lab.Explore.Probes;
+
+namespace HaActors.Lab.Explore.Invariants;
+
+/// <summary>After healing, every node's status becomes good and stays good.</summary>
+internal sealed class Recovery() : Invariant("status is good after healing")
+{
+    /// <summary>The explorer waits this long after the healing.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(45);
+
+    /// <summary>Longer than the cluster's failure detector needs, so that the consequences of a short fault belong to its own round.</summary>
+    private static readonly TimeSpan StableFor = TimeSpan.FromSeconds(3);
+
+    /// <summary>Stalls explain a cluster that has not converged only if they took most of the time that it had.</summary>
+    public static TimeSpan Margin(RoundRecord round) => (round.End - round.Healed) / 2;
+
+    public static bool HasRecovered(string node, IEnumerable<StatusSample> samples, DateTime healed) =>
+        samples.Where(sample => sample.Node == node && sample.Requested >= healed).Reverse().TakeWhile(sample => sample.IsGood).ToList()
+            is [var last, .., var first] && last.Requested - first.Requested >= StableFor;
+
+    public override IEnumerable<Violation> Check(RoundRecord round) =>
+        from node in round.Nodes
+        where !HasRecovered(node, round.Status, round.Healed)
+        let last = round.Status.LastOrDefault(sample => sample.Node == node && !sample.IsGood)
+        select Violated(
+            round.Healed, round.End, Margin(round),
+            last is null ? $"{node} did not respond" : $"{(last.Received - round.Healed).TotalSeconds:0} s after healing {node} reported \"{last.Text}\"");
+}

@@ -1,0 +1,54 @@
+using HaActors.Lab.Explore.Commands;
+using HaActors.Lab.Explore.Faults;
+
+namespace HaActors.Lab.Explore;
+
+/// <summary>Fixed schedules for situations that a cluster must survive. Unlike a seed, a name keeps its meaning when the generator changes.</summary>
+internal static class NamedSchedules
+{
+    private static readonly string[] Three = ["h1", "h2", "h3"];
+
+    public static IReadOnlyDictionary<string, Schedule> All { get; } = new[]
+    {
+        // Only the disks remember the commands.
+        Named("power-cut", 3, new Round(
+            Command("h1", new Drain("h3"), "yes", 0),
+            Command("h2", new Pin("v1"), "h2", 0),
+            Command("h3", new ServerState("app", "s2"), "maint", 0),
+            Command("h1", new ServerWeight("app", "s3"), "7", 0.5),
+            Command("h2", SiteLayout.SpareFrontend, "drain", 0.5),
+            Command("h3", new Ban(), "yes", 0.5)),
+            new Round(new Step(new PowerCut(Three), 0, 0.5))),
+
+        // The majority removes h1, which still serves its addresses. Later no node has a majority.
+        Named("blocked-port", 3,
+            new Round(new Step(new BlockedClusterPort(["h1"], ["h2", "h3"]), 0, 10)),
+            new Round(new Step(new BlockedClusterPort(Three, Three), 0, 8))),
+
+        // Each half of a pair continues as a cluster and accepts commands, two of them for different fields of one server.
+        Named("split-pair", 2, new Round(
+            new Step(new BlockedClusterPort(["h1"], ["h2"]), 0, 13),
+            Command("h1", new Pin("v1"), "h1", 9),
+            Command("h2", new Pin("v2"), "h2", 9),
+            Command("h1", new ServerState("app", "s2"), "maint", 9.5),
+            Command("h2", new ServerWeight("app", "s2"), "50", 10.5),
+            Command("h1", new Ban(), "yes", 10.5))),
+
+        // A node starts while its switch port does not forward yet, as with spanning tree, and makes a plan of its own.
+        Named("late-switch-port", 3, new Round(
+            Command("h2", new Drain("h2"), "yes", 0),
+            Command("h3", new Pin("v1"), "h3", 0),
+            new Step(new Restart("h1"), 2, 5),
+            new Step(new Partition(["h1"]), 6, 13))),
+
+        // h1 and h2 cannot reach each other, so each can consider itself the leader of a cluster with h3.
+        Named("two-leaders", 3,
+            new Round(Command("h2", new Drain("h3"), "yes", 0), new Step(new BlockedClusterPort(["h1"], ["h2"]), 2, 8)),
+            new Round(new Step(new Restart("h1"), 0, 4), new Step(new BlockedClusterPort(["h1"], ["h2"]), 3.5, 13))),
+    }.ToDictionary();
+
+    private static KeyValuePair<string, Schedule> Named(string name, int nodes, params Round[] rounds) =>
+        new(name, new Schedule($"--schedule {name}", nodes, rounds));
+
+    private static Step Command(string via, Setting setting, string value, double start) => new(new OperatorCommand(via, setting, value), start);
+}

@@ -1,0 +1,47 @@
+using HaActors.Lab.Measure;
+using HaActors.Lab.Story;
+
+namespace HaActors.Lab.Explore.Probes;
+
+/// <summary>Runs the backend server and every probe of a site, each on a thread in the namespace of its host.</summary>
+internal sealed class SiteProbes : IDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly List<NamespaceThread> _threads;
+
+    public SiteProbes(ExploreSite site)
+    {
+        var (addresses, stop) = (SiteLayout.Vips(site.Nodes.Count), _stop.Token);
+        Clients = new ClientProbe(addresses);
+        Owners = new OwnerProbe(site.Nodes, addresses);
+        Status = new StatusProbe(() => Clients.IsFailing);
+        Stalls = new StallProbe(() => site.ProcessesInService);
+        _threads =
+        [
+            NamespaceThread.Start(SiteLayout.Servers, () => BackendServer.Run(site.Nodes, stop)),
+            NamespaceThread.Start(LabSite.Client, () => Clients.Run(stop)),
+            NamespaceThread.Start(LabSite.Watcher, () => Owners.Run(stop)),
+            NamespaceThread.Start(LabSite.Watcher, () => Stalls.Run(stop)),
+            .. site.Nodes.Select(node => NamespaceThread.Start(node.Name, () => Status.Run(node, stop))),
+        ];
+    }
+
+    public ClientProbe Clients { get; }
+
+    public OwnerProbe Owners { get; }
+
+    public StatusProbe Status { get; }
+
+    public StallProbe Stalls { get; }
+
+    /// <summary>A probe that has failed records nothing, which must not look like a round without violations.</summary>
+    /// <exception cref="Network.LabException">A probe has failed.</exception>
+    public void ThrowIfFailed() => _threads.ForEach(thread => thread.ThrowIfFailed());
+
+    public void Dispose()
+    {
+        _stop.Cancel();
+        _threads.ForEach(thread => thread.Wait());
+        _stop.Dispose();
+    }
+}

@@ -1,0 +1,46 @@
+using HaActors.Lab.Measure;
+
+namespace HaActors.Lab.Explore.Probes;
+
+/// <summary>Measures stalls of the machine: late wake-ups of its own thread, and the time that the nodes' threads wait for a CPU.</summary>
+internal sealed class StallProbe(Func<IEnumerable<int>> nodeProcesses)
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>One advert interval. A shorter delay changes no decision of a node.</summary>
+    private static readonly TimeSpan MinLateness = TimeSpan.FromMilliseconds(50);
+
+    private static readonly TimeSpan SchedulerInterval = TimeSpan.FromMilliseconds(500);
+
+    private Dictionary<string, TimeSpan> _waited = [];
+
+    public Recording<MachineStall> Stalls { get; } = new();
+
+    public void Run(CancellationToken stop)
+    {
+        var (previous, lastReading) = (Clock.Now, Clock.Now);
+        while (!stop.IsCancellationRequested)
+        {
+            Thread.Sleep(Tick);
+            var now = Clock.Now;
+            if (now - previous - Tick >= MinLateness)
+                Stalls.Add(new MachineStall(previous + Tick, now, OfProbes: true));
+            previous = now;
+            if (now - lastReading < SchedulerInterval)
+                continue;
+
+            // Short waits are normal. A thread is starved if it spent most of the interval in the run queue.
+            if (LongestWait() is var wait && wait > (now - lastReading) / 2)
+                Stalls.Add(new MachineStall(now - wait, now, OfProbes: false));
+            lastReading = now;
+        }
+    }
+
+    /// <summary>The longest total wait of one thread since the previous call.</summary>
+    private TimeSpan LongestWait()
+    {
+        var before = _waited;
+        _waited = ProcessorShare.ByThread(nodeProcesses()).ToDictionary(pair => pair.Thread, pair => pair.Share.Waited);
+        return _waited.Select(pair => pair.Value - before.GetValueOrDefault(pair.Key, pair.Value)).DefaultIfEmpty().Max();
+    }
+}

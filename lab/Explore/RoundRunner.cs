@@ -1,0 +1,86 @@
+using HaActors.Lab.Explore.Commands;
+using HaActors.Lab.Explore.Invariants;
+using HaActors.Lab.Explore.Probes;
+
+namespace HaActors.Lab.Explore;
+
+/// <summary>Carries out rounds on a site, waits for its recovery, and collects what the probes saw.</summary>
+internal sealed class RoundRunner(ExploreSite site, SiteProbes probes)
+{
+    /// <summary>Time for the settings to converge after the status has become good.</summary>
+    private static readonly TimeSpan SettingsTimeout = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly Recording<Disturbance> _disturbances = new();
+    private readonly List<string> _nodes = [.. site.Nodes.Select(node => node.Name)];
+
+    /// <summary>Starts all nodes. The record shows whether they have formed a working cluster.</summary>
+    public RoundRecord Start()
+    {
+        Concurrently.ForEach(_nodes, site.Start);
+        return Recover(steps: 0);
+    }
+
+    public RoundRecord Run(Round round)
+    {
+        var start = Clock.Now;
+        Concurrently.ForEach(round.Steps, step => Run(step, start));
+        return Recover(round.Steps.Count);
+    }
+
+    private void Run(Step step, DateTime roundStart)
+    {
+        Clock.SleepUntil(roundStart.AddSeconds(step.Start));
+        var injected = Clock.Now;
+        site.Note($"begin: {step.Fault.Description}");
+        step.Fault.Inject(site);
+        if (step.Duration == 0)
+            return;
+
+        Clock.SleepUntil(injected.AddSeconds(step.Duration));
+        site.Note($"healing: {step.Fault.Description}");
+        step.Fault.Heal(site);
+        site.Note($"healed: {step.Fault.Description}");
+        foreach (var node in step.Fault.Disturbs)
+            _disturbances.Add(new Disturbance(node, injected, Clock.Now));
+    }
+
+    private RoundRecord Recover(int steps)
+    {
+        var healed = Clock.Now;
+        List<SettingReading> settings = [];
+        List<StatusSample> status = [];
+        bool IsStatusGood()
+        {
+            status = probes.Status.Samples.Snapshot();
+            return _nodes.All(node => Recovery.HasRecovered(node, status, healed));
+        }
+
+        // A silent connection may already be lost. The round continues until the client knows.
+        WaitUntil(healed + Recovery.Timeout, () => IsStatusGood() && probes.Clients.VerifiedUntil > healed + Disturbance.Grace);
+        WaitUntil(Clock.Now + SettingsTimeout, () => (settings = site.Ledger.Read(site.Nodes)).All(reading => reading.Holds));
+        WaitUntil(healed + Recovery.Timeout, IsStatusGood);
+        site.Ledger.Settle(settings);
+        probes.Status.Samples.Drain();
+        probes.ThrowIfFailed();
+        return new RoundRecord(_nodes, steps, healed, Clock.Now)
+        {
+            Disturbances = _disturbances.Drain(),
+            Owners = probes.Owners.Samples.Drain(),
+            Requests = probes.Clients.Requests.Drain(),
+            Losses = probes.Clients.Losses.Drain(),
+            Status = status,
+            Settings = settings,
+            Stalls = probes.Stalls.Stalls.Drain(),
+            Actions = site.Timeline.Drain(),
+        };
+    }
+
+    /// <summary>A timeout is not an error here: the invariants judge the state that was reached.</summary>
+    private static void WaitUntil(DateTime deadline, Func<bool> condition)
+    {
+        while (!condition() && Clock.Now < deadline)
+            Thread.Sleep(PollInterval);
+    }
+}

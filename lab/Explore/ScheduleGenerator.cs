@@ -1,0 +1,97 @@
+using HaActors.Lab.Explore.Commands;
+using HaActors.Lab.Explore.Faults;
+
+namespace HaActors.Lab.Explore;
+
+/// <summary>Derives a schedule from a seed and from nothing else.</summary>
+internal sealed class ScheduleGenerator
+{
+    public const int DefaultRounds = 5;
+
+    private static readonly int[] Sizes = [3, 2, 5];
+
+    /// <summary>Every kind of fault with its relative frequency. A change here gives every seed another schedule.</summary>
+    private static readonly (int Weight, Func<ScheduleGenerator, Fault> Create)[] Kinds =
+    [
+        (3, g => new Kill(g.AnyNode())),
+        (3, g => new Restart(g.AnyNode())),
+        (2, g => new Freeze(g.AnyNode())),
+        (1, g => new PowerCut(g._nodes)),
+        (3, g => new Partition(g.Minority())),
+        (2, g => new OneWayPartition(g.Minority(), g._random.Pick([Direction.Inbound, Direction.Outbound]))),
+        (1, g => new PulledCable(g.AnyNode())),
+        (4, g => g.AnyPortBlock()),
+        (2, g => g.AnyLoss()),
+    ];
+
+    private readonly SeededRandom _random;
+    private readonly IReadOnlyList<string> _nodes;
+    private readonly IReadOnlyList<Setting> _settings;
+    private readonly Dictionary<Setting, string> _values = [];
+    private int _revision;
+
+    private ScheduleGenerator(int seed)
+    {
+        _random = new SeededRandom(seed);
+        _nodes = SiteLayout.NodeNames(Sizes[seed % Sizes.Length]);
+        _settings = SiteLayout.Settings(_nodes);
+    }
+
+    /// <summary>Fewer rounds give the beginning of the same schedule.</summary>
+    /// <param name="seed">Not negative. Its remainder by 3 selects 3, 2 or 5 nodes, so consecutive seeds cover every size.</param>
+    public static Schedule Generate(int seed, int rounds = DefaultRounds)
+    {
+        var generator = new ScheduleGenerator(seed);
+        var name = rounds == DefaultRounds ? $"--seed {seed}" : $"--seed {seed} --rounds {rounds}";
+        return new Schedule(name, generator._nodes.Count, [.. Enumerable.Range(0, rounds).Select(_ => generator.NextRound())]);
+    }
+
+    private Round NextRound()
+    {
+        List<Step> steps = [];
+        for (var left = _random.Pick([1, 1, 2, 2, 3]); left > 0; left--)
+        {
+            var fault = _random.Pick([.. Kinds.SelectMany(kind => Enumerable.Repeat(kind.Create, kind.Weight))])(this);
+            // The cluster removes an unreachable member after 5.5 s: faults end well before that, around it, and well after it.
+            var (min, max) = _random.Pick([(0.3, 2.0), (4.0, 7.0), (8.0, 14.0)]);
+            var step = new Step(fault, _random.Seconds(1, 5), _random.Seconds(min, max));
+            if (!steps.Any(other => other.Fault.ConflictsWith(fault)))
+                steps.Add(step);
+        }
+
+        var end = steps.Max(step => step.Start + step.Duration);
+        // One command per setting and round: of two commands on different sides of a partition, either may win.
+        foreach (var setting in _random.Pick(_settings, _random.Next(0, 3)))
+            steps.Add(AnyCommand(setting, _random.Seconds(0, end), steps));
+        if (_random.Next(1, 4) == 1)
+            steps.Add(new Step(new Reload(++_revision), _random.Seconds(0, end)));
+        return new Round([.. steps.OrderBy(step => step.Start)]);
+    }
+
+    private Step AnyCommand(Setting setting, double start, List<Step> steps)
+    {
+        var down = steps.Where(step => step.Fault is ProcessFault && step.IsActiveAt(start)).SelectMany(step => step.Fault.Disturbs);
+        var via = _random.Pick(_nodes.Except(down).ToList() is { Count: > 0 } running ? running : _nodes);
+        var current = _values.GetValueOrDefault(setting, setting.Default);
+        var value = _values[setting] = _random.Pick([.. setting.Values(_nodes).Where(other => other != current)]);
+        return new Step(new OperatorCommand(via, setting, value), start);
+    }
+
+    private string AnyNode() => _random.Pick(_nodes);
+
+    /// <summary>At most half of the nodes.</summary>
+    private List<string> Minority() => _random.Pick(_nodes, _random.Next(1, _nodes.Count / 2));
+
+    private PacketLoss AnyLoss()
+    {
+        var node = AnyNode();
+        return new PacketLoss(node, [.. _nodes.Except([node])], _random.Pick([2, 10, 30]));
+    }
+
+    private BlockedClusterPort AnyPortBlock()
+    {
+        var some = Minority();
+        List<string> others = [.. _nodes.Except(some)];
+        return _random.Pick<BlockedClusterPort>([new(some, others), new([some[0]], [_random.Pick(others)]), new(_nodes, _nodes)]);
+    }
+}

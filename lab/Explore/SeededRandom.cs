@@ -1,0 +1,30 @@
+namespace HaActors.Lab.Explore;
+
+/// <summary>SplitMix64. <see cref="Random"/> does not promise the same sequence for a seed in every version of .NET.</summary>
+internal sealed class SeededRandom(int seed)
+{
+    private ulong _state = (ulong)seed;
+
+    /// <summary>A number from <paramref name="min"/> to <paramref name="max"/>, both included.</summary>
+    public int Next(int min, int max)
+    {
+        var bits = _state += 0x9E3779B97F4A7C15;
+        bits = (bits ^ (bits >> 30)) * 0xBF58476D1CE4E5B9;
+        bits = (bits ^ (bits >> 27)) * 0x94D049BB133111EB;
+        return min + (int)((bits ^ (bits >> 31)) % (ulong)(max - min + 1));
+    }
+
+    /// <summary>Seconds in steps of 0.1.</summary>
+    public double Seconds(double min, double max) => Next((int)(min * 10), (int)(max * 10)) / 10.0;
+
+    public T Pick<T>(IReadOnlyList<T> items) => items[Next(0, items.Count - 1)];
+
+    /// <summary>That many different items, in their original order.</summary>
+    public List<T> Pick<T>(IReadOnlyList<T> items, int count)
+    {
+        List<T> picked = [.. items];
+        while (picked.Count > count)
+            picked.RemoveAt(Next(0, picked.Count - 1));
+        return picked;
+    }
+}

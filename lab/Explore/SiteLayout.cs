@@ -1,0 +1,57 @@
+using HaActors.Lab.Explore.Commands;
+
+namespace HaActors.Lab.Explore;
+
+/// <summary>The hosts, addresses and configuration of an explored site. The timing of the cluster and of VRRP is the default.</summary>
+internal static class SiteLayout
+{
+    /// <summary>The host of all backend servers, so that a fault of a node does not affect them.</summary>
+    public const string Servers = "servers";
+
+    public const string ServerAddress = "10.77.0.3";
+    public const int ServerPort = 8080;
+    public const int ServicePort = 80;
+
+    /// <summary>A frontend that the measured clients do not use, so that a command may close it.</summary>
+    public static FrontendState SpareFrontend { get; } = new("spare", 81);
+
+    public static List<string> NodeNames(int count) => [.. Enumerable.Range(1, count).Select(number => $"h{number}")];
+
+    public static string AddressOf(string node) => $"10.77.0.{10 + int.Parse(node[1..])}";
+
+    /// <summary>One more than there are nodes, so that the shares differ.</summary>
+    public static List<string> Vips(int nodes) => [.. Enumerable.Range(101, nodes + 1).Select(number => $"10.77.0.{number}")];
+
+    /// <summary>What random commands may change. Server s1 is left alone: no combination of values stops the service.</summary>
+    public static List<Setting> Settings(IReadOnlyList<string> nodes) =>
+    [
+        new Drain(nodes[0]), new Drain(nodes[^1]), new Pin("v1"), new Pin("v2"),
+        new ServerState("app", "s2"), new ServerWeight("app", "s2"), new ServerWeight("app", "s3"), SpareFrontend, new Ban(),
+    ];
+
+    /// <summary>The file that all nodes share. Every second VIP requires the backend.</summary>
+    /// <param name="revision">Each revision replaces a server and a frontend.</param>
+    public static string Config(IReadOnlyList<string> nodes, int revision)
+    {
+        var vips = Vips(nodes.Count).Select((address, i) =>
+            $$"""v{{i + 1}} { id = {{51 + i}}, addresses = ["{{address}}/24"], requires = [{{(i % 2 == 0 ? "app" : "")}}] }""");
+        var servers = new[] { "s1", "s2", "s3", $"r{revision}" }.Select(name => $"{name}.address = \"{ServerAddress}:{ServerPort}\"");
+        return $$"""
+            ha {
+              node.shutdown-timeout = 2s
+              cluster { name = lab, seeds = [{{string.Join(", ", nodes.Select(node => $"\"{AddressOf(node)}:4053\""))}}] }
+              vips { {{string.Join(", ", vips)}} }
+              frontends {
+                www { bind = ["*:{{ServicePort}}"], backend = app }
+                {{SpareFrontend.Frontend}} { bind = ["*:{{SpareFrontend.Port}}"], backend = app }
+                r{{revision}} { bind = ["*:{{1000 + revision}}"], backend = app }
+              }
+              backends.app {
+                check { type = tcp, inter = 2s, fastinter = 200ms, downinter = 200ms }
+                servers { {{string.Join(", ", servers)}} }
+              }
+            }
+
+            """;
+    }
+}
