@@ -68,7 +68,9 @@ internal static class NodeCommand
             log = SessionLogs.Open(reloader.Current);
             signals.ReopenRequested += () => SessionLogs.Reopen(log);
             var forwarding = new KernelForwarding(news, text => HostLog.Current.Warning("forward", text));
-            dataPlane = new TwoPlanes(new DataPlane(log: log, bufferSize: reloader.Current.Services.Node.BufferSize), forwarding);
+            var nodeSettings = reloader.Current.Services.Node;
+            var proxy = new DataPlane(log: log, bufferSize: nodeSettings.BufferSize, http2MemoryMegabytes: nodeSettings.Http2MemoryMegabytes);
+            dataPlane = new TwoPlanes(proxy, forwarding);
             bans = new KernelBans(dataPlane.Guard, news, text => HostLog.Current.Write(LogLevelName.Info, "bans", text));
             handover = StartHandover(reloader.Current, arp, news);
             var engine = redundancy = StartRedundancy(reloader.Current, arp, news, forwarding.Descriptor, handover);

@@ -34,6 +34,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, string?> _results = [];
     private readonly HashSet<string> _troubled = [];        // frontends whose present listeners have failed once
     private readonly ShortageNews _shortages;
+    private readonly Http2Warnings _http2Warnings;
     private readonly Dictionary<string, ImmutableArray<ServerCounters>> _read = [];
     private ServiceSettings _settings;
     private IActorRef? _drainAsker;
@@ -45,6 +46,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         (_settings, _services, _timings) = (settings, services, timings);
         _shortages = new ShortageNews(services.Time);
+        _http2Warnings = new Http2Warnings(services.Time);
 
         // A check may have spoken of a backend just before a reload took that away.
         Receive<HealthMessages.ServerChecked>(result => _backends.GetValueOrDefault(result.Backend)?.Tell(result));
@@ -221,6 +223,9 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
         foreach (var shortage in _shortages.OfNode(counters, timestamp))
             Warn(shortage);
+        // Logged only. Any client can cause these, so they stay out of the event history.
+        foreach (var warning in _http2Warnings.Select(counters.Http2Violations, timestamp))
+            _log.Warning("{0}", warning);
         var backends = counters.Backends.ToDictionary(backend => backend.Backend);
         Context.Parent.Tell(new TrafficMessages.AllCountersRead(counters));
         var isForAll = _drainAsker is not null || _readings++ % ReadingsPerRepeat == 0;

@@ -59,4 +59,10 @@ public sealed record NodeSettings(string Name, string Interface, IPAddress Addre
 
     /// <summary>Bytes of the longest head of a request or an answer, 16384-61439 (HAProxy <c>tune.bufsize</c>).</summary>
     public int BufferSize { get; init; } = LeastBufferSize;
+
+    /// <summary>Enough for the largest window of eight streams, or for smaller windows of hundreds.</summary>
+    public const int DefaultHttp2MemoryMegabytes = 128;
+
+    /// <summary>Memory that HTTP/2 streams may use together beyond their initial 64 kB each, 0-65536 MB.</summary>
+    public int Http2MemoryMegabytes { get; init; } = DefaultHttp2MemoryMegabytes;
 }

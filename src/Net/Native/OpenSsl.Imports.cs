@@ -29,6 +29,9 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Library)]
     private static partial int SSL_CTX_set_alpn_protos(nint context, byte* protocols, uint length);
 
+    [LibraryImport(Library)]
+    private static partial void SSL_get0_alpn_selected(nint connection, byte** protocol, uint* length);
+
     [LibraryImport(Crypto)]
     private static partial nint X509_verify_cert_error_string(nint verdict);
 

@@ -202,6 +202,15 @@ internal static unsafe partial class OpenSsl
         return _lastError == 0 ? "the connection ended" : Marshal.PtrToStringUTF8(ERR_reason_error_string(_lastError)) ?? "unknown error";
     }
 
+    /// <summary>The protocol that ALPN has selected; empty if there is none. Valid as long as the connection.</summary>
+    public static ReadOnlySpan<byte> SelectedProtocol(nint connection)
+    {
+        byte* protocol;
+        uint length;
+        SSL_get0_alpn_selected(connection, &protocol, &length);
+        return new ReadOnlySpan<byte>(protocol, (int)length);
+    }
+
     /// <summary>What a client offers by ALPN.</summary>
     /// <param name="protocols">Each with its length before it.</param>
     public static void OfferProtocols(nint context, ReadOnlySpan<byte> protocols)

@@ -133,8 +133,14 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// <summary>Whether nobody else can read it on the wire.</summary>
     public bool IsSecure => Tls != 0;
 
+    /// <summary>The TLS handshake has selected HTTP/2 by ALPN.</summary>
+    public bool HasNegotiatedHttp2 => _tls != 0 && OpenSsl.SelectedProtocol(_tls).SequenceEqual("h2"u8);
+
     /// <summary>It carries one request, and ends with it.</summary>
     public bool IsStream => _stream is not null;
+
+    /// <summary>Null if the connection is a socket of its own.</summary>
+    public Http2Stream? Stream => _stream;
 
     private nint Tls => _carrier is null ? _tls : _carrier._tls;
 

@@ -5,6 +5,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Proxy.Http;
 using HaActors.Net.Proxy.Http.Rules;
+using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy;
@@ -30,6 +31,7 @@ public sealed class DataPlane : IDataPlane
     private readonly SortedDictionary<string, FrontendBook> _frontends = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, BackendBook> _backends = new(StringComparer.Ordinal);
     private readonly StickBook _stick = new();
+    private readonly ViolationLog _violations = new();
     private readonly Timer _rates;
     private readonly Timer _kernelLooks;
     private readonly KernelCounts _kernelBefore = KernelCounts.Read();
@@ -41,17 +43,24 @@ public sealed class DataPlane : IDataPlane
     /// <param name="log">Where ended sessions are written; null: nowhere. Disposed of by its owner, after the data plane.</param>
     /// <param name="bufferSize">As <see cref="NodeSettings.BufferSize"/>.</param>
     /// <param name="descriptors">That clients and the rest of the process have to share; null: as many as the process may have.</param>
+    /// <param name="http2MemoryMegabytes">As <see cref="NodeSettings.Http2MemoryMegabytes"/>.</param>
     /// <exception cref="LinuxException">The process has no descriptors left.</exception>
-    public DataPlane(int? loops = null, SessionLog? log = null, int bufferSize = NodeSettings.LeastBufferSize, int? descriptors = null)
+    public DataPlane(
+        int? loops = null,
+        SessionLog? log = null,
+        int bufferSize = NodeSettings.LeastBufferSize,
+        int? descriptors = null,
+        int http2MemoryMegabytes = NodeSettings.DefaultHttp2MemoryMegabytes)
     {
         _log = log;
         var count = loops ?? Math.Min(Environment.ProcessorCount, 64);
         ArgumentOutOfRangeException.ThrowIfNotEqual(count, Math.Clamp(count, 1, 64), nameof(loops));
         _shares = new DescriptorShares(descriptors ?? DescriptorLimit.Read(), count);
         _loops = new EventLoop[count];
+        Http2Memory = new MemoryBudget((long)http2MemoryMegabytes << 20, count);
         var rates = new RateBook();
         for (var i = 0; i < count; i++)
-            _loops[i] = new EventLoop(i, log, _shares, bufferSize) { Rates = rates };
+            _loops[i] = new EventLoop(i, log, _shares, bufferSize, Http2Memory, _violations) { Rates = rates };
         foreach (var loop in _loops)
             loop.Start();
         _rates = new Timer(_ => SampleRates());
@@ -59,6 +68,8 @@ public sealed class DataPlane : IDataPlane
     }
 
     public ClientGuard Guard { get; } = new();
+
+    internal MemoryBudget Http2Memory { get; }
 
     public void OpenFrontend(FrontendSettings frontend)
     {
@@ -211,6 +222,7 @@ public sealed class DataPlane : IDataPlane
                 Descriptors = _shares.Most,
                 Kernel = _kernel,
                 Memory = MemoryLoad.Read(),
+                Http2Violations = _violations.Read(),
                 Pipes = _loops.Sum(loop => loop.Memory.HeldPipes),
             };
         }
@@ -222,7 +234,7 @@ public sealed class DataPlane : IDataPlane
         (var buffers, var pipes) = (0, 0);
         OnEveryLoop((loop, _) =>
         {
-            Interlocked.Add(ref buffers, loop.Memory.HeldBuffers + loop.Streams.Memory.HeldBlocks);
+            Interlocked.Add(ref buffers, loop.Memory.HeldBuffers + loop.Streams.Memory.HeldBlocks + loop.Streams.Memory.HeldSegments);
             Interlocked.Add(ref pipes, loop.Memory.HeldPipes);
         });
         return (buffers, pipes);

@@ -55,7 +55,7 @@ internal sealed class EventLoop
     /// <param name="index">Number of the loop, from 0.</param>
     /// <param name="log">Null: ended sessions are not logged.</param>
     /// <param name="bufferSize">As <see cref="LoopMemory.BufferSize"/>.</param>
-    public EventLoop(int index, SessionLog? log, DescriptorShares shares, int bufferSize)
+    public EventLoop(int index, SessionLog? log, DescriptorShares shares, int bufferSize, MemoryBudget budget, ViolationLog violations)
     {
         (Memory, _mostIdle) = (new LoopMemory(shares.Pipes, bufferSize), shares.IdleConnections);
         Messages = new HttpMessages(bufferSize);
@@ -65,7 +65,7 @@ internal sealed class EventLoop
         Wheel = new TimerWheel(Now);
         TcpSessions = new SocketTable<TcpSession>(index => new TcpSession(this, index));
         HttpSessions = new SocketTable<HttpSession>(index => new HttpSession(this, index));
-        Streams = new LoopStreams(this);
+        Streams = new LoopStreams(this, budget, violations);
         ServerConnections = new SocketTable<ServerConnection>(index => new ServerConnection(this, index));
         Epoll.Add(_wake.Fd, EpollEvents.In, Token(TokenKind.Wake, 0));
         _thread = new Thread(Run) { Name = $"ha-loop-{index}", IsBackground = true };

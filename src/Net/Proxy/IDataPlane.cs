@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Net.Model;
+using HaActors.Net.Proxy.Http2;
 
 namespace HaActors.Net.Proxy;
 
@@ -85,6 +86,9 @@ public sealed record DataPlaneCounters(
     public KernelCounts Kernel { get; init; } = KernelCounts.None;
 
     public MemoryLoad Memory { get; init; }
+
+    /// <summary>Why the proxy has closed HTTP/2 connections since the start.</summary>
+    public ImmutableArray<ViolationReport> Http2Violations { get; init; } = [];
 }
 
 /// <summary>Traffic of one backend through this node.</summary>

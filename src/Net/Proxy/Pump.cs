@@ -51,6 +51,12 @@ internal sealed unsafe class Pump
     /// <summary>Compresses what passes; null: it passes as it is. Set after <see cref="Begin"/>.</summary>
     public BodyEncoder? Encoder { get; set; }
 
+    /// <summary>Records what passes, and has what must pass again after <see cref="Rewind"/>. Set after <see cref="Begin"/>.</summary>
+    public BodyReplay? Replay { get; set; }
+
+    /// <summary>The whole body has passed from one HTTP/2 stream to another, and the source has not ended yet. Trailers may follow.</summary>
+    public bool AwaitsTrailers => _sink?.Stream is { AwaitsSource: true };
+
     /// <summary>Bytes that were read since the last call.</summary>
     public int TakeMoved()
     {
@@ -68,7 +74,8 @@ internal sealed unsafe class Pump
     /// <param name="decodes">With <see cref="BodyKind.Chunked"/>: passes the content only.</param>
     public void Begin(BodyKind kind, long length, Connection source, Connection? sink, bool decodes = false)
     {
-        (_kind, _left, _source, _sink) = (kind, length, source, sink);
+        (_kind, _left, _source, Replay) = (kind, length, source, null);
+        SendTo(sink);
         _allRead = kind == BodyKind.None;
         (State, IsLast, _moved, ExcessLength) = (PumpState.Waiting, false, 0, 0);
         _fullReads = kind == BodyKind.Length ? BulkAfterFullReads : 0;
@@ -77,7 +84,20 @@ internal sealed unsafe class Pump
     }
 
     /// <summary>Sets who gets what is read from now on.</summary>
-    public void SendTo(Connection sink) => _sink = sink;
+    public void SendTo(Connection? sink)
+    {
+        _sink = sink;
+        if (sink?.Stream is { } stream)
+            stream.Source = ReferenceEquals(sink, _source) ? null : _source.Stream;
+    }
+
+    /// <summary>Prepares to send the body to another sink. What was read so far must be in <see cref="Replay"/>.</summary>
+    public void Rewind()
+    {
+        Release();
+        (State, _sink) = (PumpState.Waiting, null);
+        Replay?.Rewind();
+    }
 
     /// <summary>Takes bytes of the body that are in the loop's input already.</summary>
     /// <param name="at">Where they begin in <see cref="LoopMemory.Room"/>.</param>
@@ -146,11 +166,12 @@ internal sealed unsafe class Pump
         {
             if (IsBlocked && !Flush())
                 break;
-            if (IsBlocked)
+            if (IsBlocked || Replay?.TryReplay(this) == true)
                 continue;
             if (_allRead)
             {
-                State = PumpState.Finished;
+                _sink?.Stream?.RelayEnd();
+                State = !AwaitsTrailers ? PumpState.Finished : _source.Stream!.IsTruncated ? PumpState.SourceBroken : PumpState.Waiting;
                 break;
             }
 
@@ -212,6 +233,8 @@ internal sealed unsafe class Pump
         Take(LoopMemory.BufferMargin, got, out var start, out var length);
         // A source that has ended gives nothing behind a short read but its end, which then leaves together with these bytes.
         var isEnd = _kind == BodyKind.UntilClose && _source.HungUp && got < most && _source.IsPlain;
+        if (length > 0)
+            Replay?.Record(input - LoopMemory.BufferMargin + start, length);
         if ((length > 0 || (_allRead && Encoder is not null)) && !IsOver)
             Deliver(input - LoopMemory.BufferMargin + start, length, isEnd);
     }

@@ -61,6 +61,9 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     /// <summary>As <see cref="Http2Stream.IsDenied"/>.</summary>
     public bool IsDenied => IsStream && _own!.IsDenied;
 
+    /// <summary>As <see cref="Http2Stream.WasRefused"/>.</summary>
+    public bool WasRefused => IsStream && _own!.WasRefused;
+
     /// <summary>It lies idle, and carries no stream.</summary>
     public bool IsResting { get; private set; }
 

@@ -46,10 +46,13 @@ internal sealed unsafe class HttpAnswer(Session session)
     /// <summary>Another request may follow on the server's connection.</summary>
     public bool ServerGoesOn { get; set; }
 
+    /// <summary>The response is a stream of messages or events. Only determined if a tunnel timeout is configured.</summary>
+    public bool IsStreaming { get; private set; }
+
     private EventLoop Loop => session.Client.Loop;
 
     /// <summary>A server has been asked.</summary>
-    public void Await() => (HasBegun, ServerGoesOn) = (false, false);
+    public void Await() => (HasBegun, ServerGoesOn, IsStreaming) = (false, false, false);
 
     /// <summary>Reads the head and passes it on with what has come of the body.</summary>
     /// <param name="transaction">Which has a server.</param>
@@ -172,6 +175,7 @@ internal sealed unsafe class HttpAnswer(Session session)
         if (!request.Body.IsAllRead || head.Body == BodyKind.UntilClose || decodes || !transaction.MayStay)
             transaction.ClientGoesOn = false;
         transaction.Account.Answer(head, bytes);
+        IsStreaming = transaction.Exchange.TunnelTimeout() > 0 && StreamingContent.IsStream(head, bytes);
         ServerGoesOn = head.KeepsAlive && head.Body != BodyKind.UntilClose && !server.Server.Backend.Settings.Http.ServerClose;
         if (KnowsByConnection(head, bytes))
             server.Bind();

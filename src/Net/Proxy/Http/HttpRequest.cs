@@ -14,15 +14,13 @@ internal sealed unsafe class HttpRequest(Session session)
     private int _startLength;
     private int _variablesLength;
     private bool _mayTrail;
+    private BodyReplay? _replay;    // created for the first body that goes to an HTTP/2 server
 
     /// <summary>What the client has said and nobody has used: the beginning of a head, or what came behind a request.</summary>
     public HeldBytes Unread = new(session.Client.Loop);
 
     /// <summary>Carries the body.</summary>
     public Pump Body { get; } = new();
-
-    /// <summary>What the server gets first: the head, and what came of the body with it.</summary>
-    public ReadOnlySpan<byte> Start => new(_start, _startLength);
 
     public bool IsHead { get; private set; }
 
@@ -46,6 +44,12 @@ internal sealed unsafe class HttpRequest(Session session)
 
     /// <summary>How the client wants its answer to be compressed, if answers are.</summary>
     public ContentCoding Coding { get; private set; }
+
+    /// <summary>It is a gRPC call, and its backend speaks HTTP/2.</summary>
+    public bool IsGrpc { get; private set; }
+
+    /// <summary>Everything that an HTTP/2 server was sent of it can be sent again.</summary>
+    public bool CanReplay => Body.Replay is null or { IsComplete: true };
 
     private EventLoop Loop => session.Client.Loop;
 
@@ -95,6 +99,7 @@ internal sealed unsafe class HttpRequest(Session session)
         var head = Loop.Messages.Request;
         var compression = IsHttp10 || IsHead ? null : backend.Http?.Compression ?? http.Compression;
         Coding = compression?.Wanted(head, new ReadOnlySpan<byte>(Loop.Memory.Input, have)) ?? ContentCoding.None;
+        IsGrpc = backend.Settings.Http.SpeaksHttp2 && StreamingContent.IsGrpc(head, new ReadOnlySpan<byte>(Loop.Memory.Input, have));
         var room = new Span<byte>(_start = Loop.Memory.RentBuffer(), Loop.Memory.BufferSize + LoopMemory.BufferMargin);
         var writer = new HeadWriter(room);
         WriteHead(ref writer, http.Settings, backend, changes, head, new ReadOnlySpan<byte>(Loop.Memory.Input, have), ref record);
@@ -128,11 +133,15 @@ internal sealed unsafe class HttpRequest(Session session)
         return state;
     }
 
-    /// <summary>Has all of it sent once more. It must be repeatable.</summary>
-    public void Rewind()
+    /// <summary>Sends the head and what has come of the body with it. <see cref="Pass"/> sends the rest.</summary>
+    public void SendTo(ServerConnection server)
     {
-        Body.Release();
-        Body.Begin(BodyKind.None, 0, session.Client, null);
+        if (!server.IsStream)
+            Body.Replay?.StopRecording();
+        else if (Body.Replay is null && !Body.IsAllRead)
+            (Body.Replay = _replay ??= new BodyReplay(Loop.Streams.Memory.Budget)).Begin();
+        Body.SendTo(server);
+        Body.Deliver(_start, _startLength);
     }
 
     /// <summary>Keeps what came behind the body: the next requests.</summary>
@@ -140,6 +149,19 @@ internal sealed unsafe class HttpRequest(Session session)
 
     /// <summary>It will not be sent again.</summary>
     public void DropStart()
+    {
+        _replay?.Clear();
+        ReleaseStart();
+    }
+
+    /// <summary>The response has begun, so the request will not be sent again. The rest of its body still passes.</summary>
+    public void OnResponse()
+    {
+        _replay?.StopRecording();
+        ReleaseStart();
+    }
+
+    private void ReleaseStart()
     {
         if (_start != null)
             Loop.Memory.Return(_start);

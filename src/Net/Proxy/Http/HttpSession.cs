@@ -268,11 +268,11 @@ internal class HttpSession : Session
         return _phase != Phase.Free;
     }
 
-    /// <summary>Whether the client speaks HTTP/2, as it says in its first line. Clients that agreed to it by ALPN say so, too.</summary>
+    /// <summary>Whether the client speaks HTTP/2, according to its first line or to ALPN.</summary>
     private unsafe bool BeginsStreams(int have)
     {
         var received = new ReadOnlySpan<byte>(Loop.Memory.Input, have);
-        if (!received.StartsWith("PRI * HTTP/2.0\r\n"u8) || Client.IsStream)
+        if (Client.IsStream || !(received.StartsWith("PRI * HTTP/2.0\r\n"u8) || Client.HasNegotiatedHttp2))
             return false;
         _phase = Phase.Streams;
         _transaction.DropBuffers();

@@ -6,7 +6,7 @@ namespace HaActors.Net.Proxy.Http;
 /// One request of mode http and its answer, by a server or by the proxy itself: carries both, and says how it ended. The object serves one request
 /// after another. Used by the loop's thread.
 /// </summary>
-internal sealed unsafe class HttpTransaction : IExchangeOwner
+internal sealed class HttpTransaction : IExchangeOwner
 {
     // HAProxy answers 500, which monitors would take for a fault of the service.
     private const int HeldStatus = 429;
@@ -15,6 +15,7 @@ internal sealed unsafe class HttpTransaction : IExchangeOwner
     private readonly ConnectionReuse _reuse = new();
     private bool _awaitsAnswer;
     private bool _hasFailed;
+    private bool _wasRefused;   // by an HTTP/2 server, once already
     private long _heldUntil;    // the client waits for its refusal; 0: it does not
 
     /// <param name="session">Has to call <see cref="Move"/> when it is moved itself.</param>
@@ -60,7 +61,14 @@ internal sealed unsafe class HttpTransaction : IExchangeOwner
     public SessionPhase Phase => IsAsking ? Exchange.Phase : _awaitsAnswer ? SessionPhase.Answer : SessionPhase.Data;
 
     /// <summary>When to call <see cref="Expire"/>, by the loop's clock.</summary>
-    public long Deadline => _heldUntil > 0 ? _heldUntil : IsAsking ? long.MaxValue : Math.Min(ClientDeadline, ServerDeadline);
+    public long Deadline =>
+        _heldUntil > 0 ? _heldUntil
+        : IsAsking ? long.MaxValue
+        : IsTunnel ? Math.Max(_session.Client.LastActive, Server!.LastActive) + Exchange.TunnelTimeout()
+        : Math.Min(ClientDeadline, ServerDeadline);
+
+    // A gRPC call counts before its response has begun, because servers send the head only with the first message.
+    private bool IsTunnel => Server is not null && (Request.IsGrpc || Answer.IsStreaming) && !IsAnswered && Exchange.TunnelTimeout() > 0;
 
     /// <summary>It is not known yet who answers.</summary>
     private bool IsAsking => Server is null && Exchange.State != ExchangeState.None;
@@ -70,7 +78,7 @@ internal sealed unsafe class HttpTransaction : IExchangeOwner
 
     // A side is judged while bytes wait for it, or while it could speak and is not held up by the other side.
     private long ClientDeadline =>
-        Answer.Body.IsBlocked || (!Request.Body.IsAllRead && !Request.Body.IsOver && !Request.Body.IsBlocked)
+        Answer.Body.IsBlocked || ((!Request.Body.IsAllRead || Request.Body.AwaitsTrailers) && !Request.Body.IsOver && !Request.Body.IsBlocked)
             ? _session.Client.LastActive + _session.Frontend.ClientTimeout
             : long.MaxValue;
 
@@ -141,7 +149,7 @@ internal sealed unsafe class HttpTransaction : IExchangeOwner
     /// <summary>A server is to answer, which the exchange has to be asked for.</summary>
     public void AwaitAnswer(bool isRepeatable, bool isFirst)
     {
-        (State, _awaitsAnswer) = (TransactionState.Underway, true);
+        (State, _awaitsAnswer, _wasRefused) = (TransactionState.Underway, true, false);
         (_reuse.IsRepeatable, _reuse.IsFirst) = (isRepeatable, isFirst);
     }
 
@@ -216,9 +224,7 @@ internal sealed unsafe class HttpTransaction : IExchangeOwner
         Server = Exchange.Connection!;
         _session.Client.LastActive = _session.Client.Loop.Now;
         Answer.Await();
-        Request.Body.SendTo(Server);
-        fixed (byte* start = Request.Start)
-            Request.Body.Deliver(start, Request.Start.Length);
+        Request.SendTo(Server);
         // What an old connection has to say before it is asked is no answer.
         if (Request.Body.State == PumpState.SinkBroken && Server.Uses > 0)
             ServerGone();
@@ -248,7 +254,7 @@ internal sealed unsafe class HttpTransaction : IExchangeOwner
         {
             case AnswerState.Begun:
                 _awaitsAnswer = false;
-                Request.DropStart();
+                Request.OnResponse();
                 break;
             case AnswerState.Upgraded:
                 State = TransactionState.Upgraded;
@@ -288,12 +294,26 @@ internal sealed unsafe class HttpTransaction : IExchangeOwner
             return;
         }
 
+        if (Server.WasRefused && !Answer.HasBegun && Request.CanReplay)
+        {
+            Resend();
+            return;
+        }
+
+        // The client has the whole request and can send it again.
+        if (Server.WasRefused && !Answer.HasBegun && _session.Client.Stream is { } stream)
+        {
+            stream.ResetAsRefused();
+            Break(SessionOutcome.ServerReset);
+            return;
+        }
+
         // A connection that has lain idle may end in the moment of its next use; that is nobody's fault.
         var wasStale = !Answer.HasBegun && Server!.Uses > 0;
         if (wasStale && _reuse.IsRepeatable)
         {
             Server = null;
-            Request.Rewind();
+            Request.Body.Rewind();
             Exchange.Reconnect();
             _session.RunAgain();
         }
@@ -311,6 +331,22 @@ internal sealed unsafe class HttpTransaction : IExchangeOwner
                 Server!.Server.AnsweredBadly();
             Fail(502, SessionOutcome.ServerReset);
         }
+    }
+
+    /// <summary>
+    /// An HTTP/2 server has refused the request unprocessed, so it may be sent again whatever its method (RFC 9113 section 8.7). The
+    /// first refusal is routine and gets a new connection. Later ones count as failed attempts to connect.
+    /// </summary>
+    private void Resend()
+    {
+        var isFirst = !_wasRefused;
+        (Server, _wasRefused) = (null, true);
+        Request.Body.Rewind();
+        if (isFirst)
+            Exchange.Reconnect();
+        else
+            Exchange.GoOn(ConnectResult.Refused);
+        _session.RunAgain();
     }
 
     /// <summary>The server takes no more of the request. It may have answered before.</summary>

@@ -16,7 +16,17 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
     // For requests that the client began before it heard of the end: longer than a packet travels there and back.
     private const long LastChanceMilliseconds = 500;
 
+    // The receive window of the connection, to which the growth of its streams' windows is added.
+    private const int InitialWindow = 1024 * 1024;
+
+    // One client must not take the memory budget from all others.
+    private const int MaxExtraWindow = 2 * ReceiveWindow.MaxSize;
+
+    // A request that is cancelled sooner was never meant to be answered (CVE-2023-44487). Deadlines of real calls are longer.
+    private const long RapidResetMilliseconds = 10;
+
     private HttpSession _owner = null!;
+    private FloodMeter _resets;
     private long _lastChance;       // 0: it is not to end
     private bool _isClosing;        // later requests are not served
 
@@ -33,6 +43,10 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
     /// <summary>Servers are still to answer others of its requests.</summary>
     public override bool ExpectsMore => Count > 0;
 
+    public override int MaxWindowGrowth => MaxExtraWindow - Window.Extra;
+
+    protected override bool IsPeerClient => true;
+
     protected override bool IsDone => _isClosing && Count == 0;
 
     /// <summary>Takes over a connection.</summary>
@@ -41,8 +55,13 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
     public void Begin(HttpSession owner, ReadOnlySpan<byte> received)
     {
         (_owner, _lastChance, _isClosing) = (owner, 0, false);
-        Begin(owner.Client, received, awaitsPreface: true);
-        SaySettings((Http2Setting.MaxConcurrentStreams, MostStreams), (Http2Setting.MaxHeaderListSize, (uint)Loop.Memory.BufferSize), (Http2Setting.EnableConnectProtocol, 1u));
+        _resets.Begin(Loop.Now);
+        Begin(owner.Client, received, InitialWindow);
+        SaySettings(
+            InitialWindow,
+            (Http2Setting.MaxConcurrentStreams, MostStreams),
+            (Http2Setting.MaxHeaderListSize, (uint)Loop.Memory.BufferSize),
+            (Http2Setting.EnableConnectProtocol, 1u));
     }
 
     /// <summary>Has the client end the connection once it has what it asked for.</summary>
@@ -59,7 +78,12 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
     public SessionOutcome? Expire()
     {
         if (!Output.IsEmpty)
-            return SessionOutcome.ClientTimeout;
+        {
+            // The first frames after a long silence have not been offered to the socket yet.
+            Send();
+            return !Output.IsEmpty && Loop.Now >= Deadline ? SessionOutcome.ClientTimeout : null;
+        }
+
         if (_lastChance > 0 && !_isClosing)
         {
             SayLast(Http2Error.None);
@@ -78,7 +102,30 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
 
     protected override void Rouse() => _owner.RunAgain();
 
-    protected override void Blame(Http2Offence offence) => _owner.Frontend.Counters.Add(FrontendCounter.Offences + (int)offence, 1);
+    public override void OnWindowResized(int change) => Window.Resize(change);
+
+    protected override void Blame(Http2Violation violation)
+    {
+        _owner.Frontend.Counters.Add(FrontendCounter.Offences + (int)violation.Offence, 1);
+        Loop.Streams.Violations.Add(isServer: false, _owner.Frontend.Name, violation, _owner.Introduction.Source, CurrentFrame);
+    }
+
+    protected override void OnWritingHead(Http2Stream stream) => _resets.Earn(1);
+
+    // A client may exceed the stream limit before it knows it, and its frames may cross a reset. Neither reaches a server.
+    protected override void OnStreamError(int stream, Http2Error error)
+    {
+        var isHarmless = error is Http2Error.RefusedStream or Http2Error.StreamClosed && Streams.Find(stream) is null;
+        CountReset(isExpensive: !isHarmless, Http2Violation.StreamErrorFlood);
+    }
+
+    // Cancelling a response that has begun is free: the client has waited for the server, as for any other request.
+    protected override void TakeReset(Http2Stream stream, Http2Error error)
+    {
+        if (stream.IsUnbegun)
+            CountReset(isExpensive: Loop.Now - stream.Opened < RapidResetMilliseconds, Http2Violation.RapidReset);
+        stream.Break();
+    }
 
     protected override void TakeFields(int stream, bool isEnd)
     {
@@ -86,6 +133,12 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
             TakeTrailers(open, isEnd);
         else
             TakeRequest(stream, isEnd);
+    }
+
+    private void CountReset(bool isExpensive, Http2Violation flood)
+    {
+        if (!_resets.TrySpend(isExpensive ? FloodMeter.Expensive : FloodMeter.Cheap, Loop.Now))
+            Fail(flood);
     }
 
     private void TakeRequest(int stream, bool isEnd)
@@ -96,13 +149,17 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
             return;
         if (stream % 2 == 0)
         {
-            Fail(Http2Error.Protocol);
+            Fail(Http2Violation.EvenStreamId);
             return;
         }
 
         if (stream <= LastStream)
         {
-            RefuseClosed(stream);
+            // Trailers may have crossed our RST_STREAM. A new request cannot have (RFC 9113 section 5.1.1).
+            if (request.HasMethod && !WasClosedByUs(stream))
+                Fail(stream == LastStream ? Http2Violation.ReusedStreamId : Http2Violation.DecreasingStreamId);
+            else
+                RefuseClosed(stream);
             return;
         }
 
@@ -111,7 +168,7 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
             return;
         LastStream = stream;
         request.End(hasBody: !isEnd);
-        if (request.IsMalformed)
+        if (request.IsMalformed || DependsOnItself)
             Refuse(stream, Http2Error.Protocol);
         else if (Count >= MostStreams)
             Refuse(stream, Http2Error.RefusedStream);

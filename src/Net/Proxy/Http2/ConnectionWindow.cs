@@ -6,11 +6,11 @@ namespace HaActors.Net.Proxy.Http2;
 /// </summary>
 internal struct ConnectionWindow
 {
-    /// <summary>Bytes that the peer may send before we say more.</summary>
-    public const int Size = 1024 * 1024;
+    // Consumed bytes are returned to the peer in steps of this size.
+    private const int MinUpdate = 512 * 1024;
 
-    // What slow streams may leave unread before the window shrinks.
-    private const int MostUnread = 1024 * 1024;
+    // What slow streams may leave unread beyond their enlarged windows while memory is short.
+    private const int MaxUnread = 1024 * 1024;
 
     private int _receivable;
     private int _credit;        // received, and not given back
@@ -19,7 +19,14 @@ internal struct ConnectionWindow
     /// <summary>What we may send.</summary>
     public int Sendable { get; private set; }
 
-    public void Begin() => (Sendable, _receivable, _credit, _unread) = (StreamMemory.Window, Size, 0, 0);
+    /// <summary>The number of bytes that <see cref="Resize"/> has added.</summary>
+    public int Extra { get; private set; }
+
+    /// <param name="size">Bytes that the peer may send before the first update.</param>
+    public void Begin(int size) => (Sendable, _receivable, _credit, _unread, Extra) = (StreamMemory.Window, size, 0, 0, 0);
+
+    /// <summary>Changes the size of the receive window with the next update.</summary>
+    public void Resize(int change) => (Extra, _credit) = (Extra + change, _credit + change);
 
     /// <summary>Sends bytes.</summary>
     public void Send(int count) => Sendable -= count;
@@ -44,9 +51,10 @@ internal struct ConnectionWindow
     public void Keep(int count) => _unread += count;
 
     /// <summary>What the peer is to be given, in few updates; 0: nothing now.</summary>
-    public int TakeCredit()
+    /// <param name="limitsUnread">Withholds the update while the streams hold many unread bytes. This stalls all of them.</param>
+    public int TakeCredit(bool limitsUnread)
     {
-        if (_credit < Size / 2 || _unread > MostUnread)
+        if (_credit < MinUpdate || (limitsUnread && _unread > MaxUnread + Extra))
             return 0;
         var credit = _credit;
         _receivable += credit;

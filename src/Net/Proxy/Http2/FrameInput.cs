@@ -37,7 +37,6 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
     private int _dataLeft, _paddingLeft;
     private bool _isLastData;
     private Http2Stream? _stream;   // of the DATA frame that is under way; null: nobody wants it
-    private int _streamId;
 
     /// <summary>Begins with what somebody else has received.</summary>
     /// <param name="awaitsPreface">The peer begins with <see cref="FrameHeader.Preface"/>.</param>
@@ -108,7 +107,7 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
         {
             var start = new ReadOnlySpan<byte>(bytes, Math.Min(have, FrameHeader.Preface.Length));
             if (!FrameHeader.Preface.StartsWith(start))
-                connection.Fail(Http2Error.Protocol);
+                connection.Fail(Http2Violation.InvalidPreface);
             if (start.Length < FrameHeader.Preface.Length)
                 return 0;
             at = start.Length;
@@ -154,12 +153,11 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
         var length = header.Length - (padding < 0 ? 0 : 1);
         if (header.Has(FrameFlags.Padded) && padding is < 0 || padding > length)
         {
-            connection.Fail(Http2Error.Protocol);
+            connection.Fail(Http2Violation.InvalidPadding);
             return;
         }
 
-        _stream = connection.TakeData(header);
-        _streamId = header.Stream;
+        _stream = connection.TakeData(header, isEmpty: length == Math.Max(padding, 0));
         _paddingLeft = Math.Max(padding, 0);
         _dataLeft = length - _paddingLeft;
         _isLastData = header.Has(FrameFlags.EndStream);

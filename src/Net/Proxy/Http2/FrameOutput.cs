@@ -68,6 +68,30 @@ internal sealed unsafe class FrameOutput(LoopMemory memory)
         Add(FrameHeader.Size + length);
     }
 
+    /// <summary>Returns room for a header block, to be followed by <see cref="AddHeaders"/>.</summary>
+    public Span<byte> NextHeaderBlock(int maxLength) =>
+        Next(maxLength + (FrameHeader.Size * (1 + (maxLength / FrameHeader.LeastMaxLength)))).Slice(FrameHeader.Size, maxLength);
+
+    /// <summary>Frames the block in <see cref="NextHeaderBlock"/> as HEADERS and, if it is too long for one frame, CONTINUATION.</summary>
+    public void AddHeaders(int stream, int length, bool isEnd)
+    {
+        const int Max = FrameHeader.LeastMaxLength;
+        var room = new Span<byte>(_bytes + _end, _size - _end);
+        var last = Math.Max(length - 1, 0) / Max;
+        // Backwards, because each fragment moves to make room for the frame headers before it.
+        for (var i = last; i >= 0; i--)
+        {
+            var fragment = room.Slice(FrameHeader.Size + (i * Max), Math.Min(length - (i * Max), Max));
+            var frame = room[(i * (FrameHeader.Size + Max))..];
+            if (i > 0)
+                fragment.CopyTo(frame[FrameHeader.Size..]);
+            var flags = (i == last ? FrameFlags.EndHeaders : 0) | (i == 0 && isEnd ? FrameFlags.EndStream : 0);
+            new FrameHeader(fragment.Length, i == 0 ? FrameType.Headers : FrameType.Continuation, flags, stream).Write(frame);
+        }
+
+        Add(length + ((last + 1) * FrameHeader.Size));
+    }
+
     /// <summary>Sends what the socket takes; false: it is broken.</summary>
     public bool Flush(Connection socket)
     {

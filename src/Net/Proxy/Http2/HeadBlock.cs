@@ -7,7 +7,8 @@ namespace HaActors.Net.Proxy.Http2;
 /// <summary>Writes a head of HTTP/1, which is ours and therefore good, as the fields of HTTP/2. Used by the loop's thread.</summary>
 /// <param name="room">Where they go. What does not fit is left out and <see cref="Overflowed"/> says so.</param>
 /// <param name="memo">Of what the loop wrote before.</param>
-internal ref struct HeadBlock(Span<byte> room, FieldMemo memo)
+/// <param name="resizesTable">The block begins by setting the size of the dynamic table to 0.</param>
+internal ref struct HeadBlock(Span<byte> room, FieldMemo memo, bool resizesTable = false)
 {
     // Longer names are no server's; they are cut into pieces nowhere, but left out.
     private const int LongestName = 256;
@@ -16,7 +17,7 @@ internal ref struct HeadBlock(Span<byte> room, FieldMemo memo)
     private bool _isRequest;
     private bool _isUpgrade;        // RFC 8441 section 5: HTTP/2 does without the proofs of HTTP/1
 
-    public int Length { get; private set; }
+    public int Length { get; private set; } = resizesTable ? HpackEncoder.WriteEmptyTableSize(room) : 0;
 
     public bool Overflowed { get; private set; }
 

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Proxy.Http2;
@@ -6,10 +7,11 @@ namespace HaActors.Net.Proxy.Http2;
 /// A compressed list of fields: that of HEADERS, or of HEADERS and the CONTINUATION frames behind it, for which there is a buffer as long. Used by the
 /// loop's thread.
 /// </summary>
-internal sealed unsafe class HeaderBlock(LoopMemory memory)
+internal sealed unsafe class HeaderBlock(StreamMemory memory)
 {
-    // A list that fills a buffer comes in two frames. Whoever sends this many only wants to keep us busy.
-    private const int MostFrames = 32;
+    // Frames beyond these must carry MinFrameSize bytes on average. A peer that sends less only keeps the proxy busy.
+    private const int FreeFrames = 32;
+    private const int MinFrameSize = 128;
 
     private byte* _bytes;       // in the frame, or rented
     private int _count;
@@ -22,27 +24,32 @@ internal sealed unsafe class HeaderBlock(LoopMemory memory)
     /// <summary>Nothing follows in the stream behind it.</summary>
     public bool IsEnd { get; private set; }
 
+    /// <summary>The priority fields name the stream itself, which RFC 7540 section 5.3.1 forbids.</summary>
+    public bool DependsOnItself { get; private set; }
+
     /// <summary>Takes in a frame.</summary>
     /// <param name="payload">In memory that does not move.</param>
-    public Http2Error Add(in FrameHeader header, ReadOnlySpan<byte> payload)
+    public Http2Violation? Add(in FrameHeader header, ReadOnlySpan<byte> payload)
     {
         if (header.Type == FrameType.Headers)
         {
             (IsEnd, _frames, _count) = (header.Has(FrameFlags.EndStream), 0, 0);
             if (!Strip(header, ref payload))
-                return Http2Error.Protocol;
+                return Http2Violation.InvalidPadding;
         }
 
         fixed (byte* bytes = payload)
         {
             if (_frames++ == 0 && header.Has(FrameFlags.EndHeaders))
                 Point(bytes, payload.Length);
-            else if (_frames > MostFrames || !Append(bytes, payload.Length))
-                return Http2Error.EnhanceYourCalm;
+            else if (!Append(bytes, payload.Length))
+                return Http2Violation.HeaderBlockTooLarge;
+            else if (_frames > FreeFrames + (_count / MinFrameSize))
+                return Http2Violation.ContinuationFlood;
         }
 
         Stream = header.Has(FrameFlags.EndHeaders) ? 0 : header.Stream;
-        return Http2Error.None;
+        return null;
     }
 
     /// <summary>The whole list, good until the next frame is taken in.</summary>
@@ -66,9 +73,10 @@ internal sealed unsafe class HeaderBlock(LoopMemory memory)
     private bool Append(byte* bytes, int count)
     {
         if (!_isRented)
-            _bytes = memory.RentBuffer();
+            _bytes = memory.Rent();
         _isRented = true;
-        var room = memory.BufferSize + LoopMemory.BufferMargin - _count;
+        // Larger than the longest head: a block that can be decoded fails only its own stream, and not the connection.
+        var room = StreamMemory.BlockSize - _count;
         if (count > room)
             return false;
         Buffer.MemoryCopy(bytes, _bytes + _count, room, count);
@@ -77,7 +85,7 @@ internal sealed unsafe class HeaderBlock(LoopMemory memory)
     }
 
     /// <summary>Takes off what is not of the list.</summary>
-    private static bool Strip(in FrameHeader header, ref ReadOnlySpan<byte> payload)
+    private bool Strip(in FrameHeader header, ref ReadOnlySpan<byte> payload)
     {
         var before = (header.Has(FrameFlags.Padded) ? 1 : 0) + (header.Has(FrameFlags.Priority) ? 5 : 0);
         if (payload.Length < before)
@@ -85,6 +93,8 @@ internal sealed unsafe class HeaderBlock(LoopMemory memory)
         var padding = header.Has(FrameFlags.Padded) ? payload[0] : 0;
         if (payload.Length < before + padding)
             return false;
+        DependsOnItself = header.Has(FrameFlags.Priority)
+            && (BinaryPrimitives.ReadInt32BigEndian(payload[(before - 5)..]) & int.MaxValue) == header.Stream;
         payload = payload[before..^padding];
         return true;
     }

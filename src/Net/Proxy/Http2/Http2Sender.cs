@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Proxy.Http2;
@@ -8,7 +9,22 @@ namespace HaActors.Net.Proxy.Http2;
 /// </summary>
 internal abstract class Http2Sender(EventLoop loop)
 {
+    // Bounds the estimate for a peer that delays its acknowledgement. A geostationary satellite link takes about 600 ms.
+    private const long MaxRoundTripMicroseconds = 1_000_000;
+
     private bool _isFlushing;
+    private FloodMeter _controlFrames;
+    private long _settingsSentAt;
+    private long _roundTrip;        // negative until the peer has acknowledged our SETTINGS
+
+    /// <summary>A monotonic clock. The loop's clock is too coarse for the round trip of a local network.</summary>
+    public static long Microseconds => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1_000_000);
+
+    /// <summary>The next header block must begin with a dynamic table size update.</summary>
+    public bool MustResizeTable { get; protected set; }
+
+    /// <summary>Limits PING, SETTINGS and empty frames.</summary>
+    protected ref FloodMeter ControlFrames => ref _controlFrames;
 
     protected EventLoop Loop => loop;
 
@@ -37,11 +53,41 @@ internal abstract class Http2Sender(EventLoop loop)
 
     private ConnectionWindow _window;
 
-    protected void Begin(Connection socket)
+    /// <param name="window">The initial receive window of the connection, in bytes.</param>
+    protected void Begin(Connection socket, int window)
     {
         (Socket, FirstWindow, HasFailed, IsBroken) = (socket, StreamMemory.Window, false, false);
-        _window.Begin();
+        (MustResizeTable, _settingsSentAt, _roundTrip) = (false, Microseconds, -1);
+        _window.Begin(window);
+        _controlFrames.Begin(loop.Now);
     }
+
+    /// <summary>
+    /// The round trip in microseconds: the time until the peer acknowledged our SETTINGS, or the time so far. Unlike the kernel's
+    /// estimate it includes TCP proxies on the way, and unlike PING it cannot trip the peer's own flood limit.
+    /// </summary>
+    public long RoundTrip(long now) => Math.Min(_roundTrip >= 0 ? _roundTrip : now - _settingsSentAt, MaxRoundTripMicroseconds);
+
+    protected void OnSettingsAcknowledged() => _roundTrip = RoundTrip(Microseconds);
+
+    /// <summary>
+    /// Notes a frame with headers or payload, in either direction. gRPC measures the bandwidth by following each with a PING, and
+    /// sometimes with SETTINGS.
+    /// </summary>
+    protected void OnPayloadFrame() => _controlFrames.Earn(2);
+
+    /// <summary>Sends the header block that was written to <see cref="FrameOutput.NextHeaderBlock"/>.</summary>
+    public void WriteHeaders(Http2Stream stream, int length, bool isEnd)
+    {
+        if (stream.IsUnbegun)
+            OnWritingHead(stream);
+        Output.AddHeaders(stream.Id, length, isEnd);
+        MustResizeTable = false;
+        OnPayloadFrame();
+    }
+
+    /// <summary>The head of a request or response is about to be framed.</summary>
+    protected abstract void OnWritingHead(Http2Stream stream);
 
     /// <summary>It has nothing to do any more, once all is sent.</summary>
     protected virtual bool IsDone => false;
@@ -53,7 +99,7 @@ internal abstract class Http2Sender(EventLoop loop)
     protected abstract void Rouse();
 
     /// <summary>Begins our side of the connection.</summary>
-    protected void SaySettings(params ReadOnlySpan<(Http2Setting Name, uint Value)> settings)
+    protected void SaySettings(int window, params ReadOnlySpan<(Http2Setting Name, uint Value)> settings)
     {
         var length = 6 * settings.Length;
         var frame = Output.Next(FrameHeader.Size + length);
@@ -65,7 +111,7 @@ internal abstract class Http2Sender(EventLoop loop)
         }
 
         Output.Add(FrameHeader.Size + length);
-        Say(FrameType.WindowUpdate, 0, ConnectionWindow.Size - StreamMemory.Window);
+        Say(FrameType.WindowUpdate, 0, (uint)(window - StreamMemory.Window));
     }
 
     /// <summary>Sends a small frame, as <see cref="FrameOutput.Add(FrameType, int, uint, uint, int, FrameFlags)"/>.</summary>
@@ -96,6 +142,8 @@ internal abstract class Http2Sender(EventLoop loop)
         most = Math.Max(Math.Min(most, Output.Room - FrameHeader.Size), 0);
         stream.Window -= most;
         _window.Send(most);
+        if (most > 0)
+            OnPayloadFrame();
         return most;
     }
 

@@ -20,8 +20,8 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
     private StreamInput _input = new(memory);
     private StreamOutput _output;
     private long _expected;         // bytes of the body that are still to come; negative: nobody has told
-    private int _credit;            // read, and not given back as window
-    private int _receivable;        // what the peer may send
+    private ReceiveWindow _window = new(memory.Budget);
+    private bool _isDetached;       // from a connection that has ended
     private bool _isReset;
     private bool _isStalled;        // waits for window of its own
 
@@ -33,8 +33,8 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
     /// <summary>Bytes that the peer lets us send; negative after it has taken some back.</summary>
     public int Window { get; set; }
 
-    /// <summary>When it began, by the loop's clock; of those that we begin.</summary>
-    public long Opened { get; set; }
+    /// <summary>When it began, by the loop's clock.</summary>
+    public long Opened { get; private set; }
 
     // For the table that it stands in, and the queue of those that wait there.
     public int Place { get; set; }
@@ -61,16 +61,41 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
     /// <summary>The peer has said that it will send no more.</summary>
     public bool HasEnded => _input.IsEnded;
 
+    /// <summary>Nothing has been written yet, apart from interim responses.</summary>
+    public bool IsUnbegun => _output.IsUnbegun;
+
+    /// <summary>Either side has reset the stream. It stays open until its user has noticed.</summary>
+    public bool IsReset => _isReset;
+
+    /// <summary>The stream was reset before the peer had sent its whole message.</summary>
+    public bool IsTruncated => _isReset && !_input.IsEnded;
+
+    /// <summary>
+    /// The stream whose message this one forwards; null if the message does not come from HTTP/2. The end of the message and its
+    /// trailers are taken from there, because HTTP/1 has no place for trailers after a Content-Length.
+    /// </summary>
+    public Http2Stream? Source { get; set; }
+
+    /// <summary>As <see cref="StreamInput.Trailers"/>.</summary>
+    public ReadOnlySpan<byte> Trailers => _input.Trailers;
+
+    /// <summary>The whole body has been written, and <see cref="Source"/> has not ended yet.</summary>
+    public bool AwaitsSource => !_isReset && _output.AwaitsSource;
+
     /// <summary>Begins a stream. Its connection must be attached to it.</summary>
     /// <param name="speech">What will be written.</param>
     public void Open(Http2Connection carrier, int id, StreamSpeech speech)
     {
-        (Carrier, Id, Window, _receivable, _expected) = (carrier, id, carrier.FirstWindow, StreamMemory.Window, -1);
-        (_credit, _isReset, _isStalled, HasHead, WasRefused, Proof) = (0, false, false, false, false, null);
+        (Carrier, Id, Window, Opened, _expected) = (carrier, id, carrier.FirstWindow, carrier.Socket.Loop.Now, -1);
+        (_isDetached, _isReset, _isStalled, HasHead, WasRefused, Proof, Source) = (false, false, false, false, false, null, null);
+        _window.Begin(Http2Sender.Microseconds);
         _input.Begin();
         _output.Begin(speech);
         carrier.Add(this);
     }
+
+    /// <summary>Changes the ID of a request that has not been sent yet.</summary>
+    public void Renumber(int id) => Id = id;
 
     /// <summary>Hands a head to the user.</summary>
     /// <param name="head">Has been written to the loop's text.</param>
@@ -78,7 +103,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
     /// <returns>What is wrong with it.</returns>
     public Http2Error ReceiveHead(FieldText head, bool isEnd, bool isInterim = false)
     {
-        if (!_input.HasRoom(head.Length))
+        if (!_input.HasRoomForHead(head.Length))
             return Http2Error.EnhanceYourCalm;
         (HasHead, _expected) = (!isInterim, isEnd ? -1 : head.ContentLength);
         _input.AddHead(memory.Text, head.Length, head.IsChunked, isEnd);
@@ -94,10 +119,11 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
     {
         if (_input.IsEnded)
             return Http2Error.StreamClosed;
+        // RFC 9113 section 8.1: DATA follows the final head.
+        if (!HasHead)
+            return Http2Error.Protocol;
         if (_expected >= 0 && ((_expected -= count) < 0 || (isEnd && _expected > 0)))
             return Http2Error.Protocol;
-        if (!_input.HasRoom(count))
-            return Http2Error.EnhanceYourCalm;
         _input.AddData(bytes, count, isEnd);
         Carrier.CountUnread(count);
         if (count > 0 || isEnd)
@@ -112,25 +138,25 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
             return Http2Error.StreamClosed;
         if (_expected > 0)
             return Http2Error.Protocol;
-        if (!_input.HasRoom(count))
-            return Http2Error.EnhanceYourCalm;
         _input.AddTrailers(text, count);
         Tell(EpollEvents.In);
         return Http2Error.None;
     }
 
     /// <summary>Takes window from the peer for what it has sent, padding included; false: it had none left.</summary>
-    public bool TakeWindow(int count) => (_receivable -= count) >= 0;
+    public bool TakeWindow(int count) => _window.TryReceive(count);
 
     /// <summary>Gives the peer window for bytes that nobody holds any more.</summary>
     public void GiveWindow(int count)
     {
         // Few updates, and none that the peer has to wait for.
-        if (_input.IsEnded || (_credit += count) < StreamMemory.Window / 2)
+        if (_input.IsEnded || !_window.Consume(count))
             return;
-        Carrier.Say(FrameType.WindowUpdate, Id, (uint)_credit);
-        _receivable += _credit;
-        _credit = 0;
+        var (now, before) = (Http2Sender.Microseconds, _window.Extra);
+        var increment = _window.Update(now, Carrier.RoundTrip(now), _input.Waiting, Carrier.MaxWindowGrowth);
+        Carrier.OnWindowResized(_window.Extra - before);
+        if (increment > 0)
+            Carrier.Say(FrameType.WindowUpdate, Id, (uint)increment);
     }
 
     /// <summary>The peer, or the end of the connection, has ended the stream before its time.</summary>
@@ -152,6 +178,28 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
     {
         _isReset = true;
         Tell(EpollEvents.In | EpollEvents.ReadHangUp);
+    }
+
+    /// <summary>The connection ends after the peer's whole message has arrived. A slow reader still gets the rest of it.</summary>
+    public void Detach()
+    {
+        LeaveCarrier();
+        Silence();
+    }
+
+    /// <summary>Resets a request that no server has processed, so that the client may send it again (RFC 9113 section 8.7).</summary>
+    public void ResetAsRefused()
+    {
+        if (!_isReset)
+            Carrier.Reset(Id, Http2Error.RefusedStream);
+        _isReset = true;
+    }
+
+    /// <summary>Ends the message as <see cref="Source"/> did, if that has ended by now.</summary>
+    public void RelayEnd()
+    {
+        if (AwaitsSource && _output.TryRelayEnd(this))
+            Carrier.FlushLater();
     }
 
     /// <summary>There is something to send that does not go now.</summary>
@@ -182,10 +230,10 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
         if ((_isReset || IsDenied) && !_input.IsEnded)
             return Fail(Errno.ConnectionReset);
         var got = _input.Read(buffer, size, out var consumed);
-        if (consumed > 0)
+        if (consumed > 0 && !_isDetached)
         {
-            Carrier.CountUnread(-consumed);
             GiveWindow(consumed);
+            Carrier.CountUnread(-consumed);
         }
 
         return got > 0 || _input.IsEnded ? got : Fail(Errno.Again);
@@ -216,17 +264,27 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
             return;
         if (!abort)
             EndSending();
-        // Where the length was told, a frame that only says that this was the end may still come.
-        if (_output.IsOver && !_input.IsEnded && _expected == 0)
-            Carrier.Forget(Id);
-        // RFC 9113 section 8.1: who has the whole answer need not go on with the request.
-        else if (!_isReset && !_output.IsUnheard && !(_output.IsOver && _input.IsEnded))
-            Carrier.Reset(Id, _output.IsOver ? Http2Error.None : abort && !_output.IsUnbegun ? Http2Error.Internal : Http2Error.Cancel);
+        if (!_isDetached)
+        {
+            // Where the length was told, a frame that only says that this was the end may still come.
+            if (_output.IsOver && !_input.IsEnded && _expected == 0)
+                Carrier.Forget(Id);
+            else if (!_isReset && !_output.IsUnheard && !(_output.IsOver && _input.IsEnded))
+                Carrier.Reset(Id, _output.ResetCode(abort));
+            LeaveCarrier();
+        }
 
-        Carrier.CountUnread(-_input.Waiting);
         _input.Drop();
+        _window.End();
+        (Id, Source) = (0, null);
+    }
+
+    private void LeaveCarrier()
+    {
+        _isDetached = true;
+        Carrier.OnWindowResized(-_window.Extra);
+        Carrier.CountUnread(-_input.Waiting);
         Carrier.Remove(this);
-        Id = 0;
     }
 
     private void Tell(EpollEvents events)

@@ -1,9 +1,7 @@
-using HaActors.Net.Proxy.Http;
-
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>What the HTTP/2 connections of a loop share, and who of them has something to send. Used by one thread.</summary>
-internal sealed class LoopStreams(EventLoop loop) : IDisposable
+internal sealed class LoopStreams(EventLoop loop, MemoryBudget budget, ViolationLog violations) : IDisposable
 {
     // Of either kind.
     private const int Kept = 256;
@@ -12,7 +10,9 @@ internal sealed class LoopStreams(EventLoop loop) : IDisposable
     private readonly Stack<ServerStreams> _servers = new(Kept);
     private readonly List<Http2Sender> _written = [];
 
-    public StreamMemory Memory { get; } = new();
+    public StreamMemory Memory { get; } = new(budget);
+
+    public ViolationLog Violations => violations;
 
     /// <summary>Of all heads.</summary>
     public FieldMemo Fields { get; } = new();
@@ -27,7 +27,7 @@ internal sealed class LoopStreams(EventLoop loop) : IDisposable
     public AnswerText Answer => field ??= new AnswerText(Memory, loop.Memory.BufferSize);
 
     /// <summary>For the trailers that are being read.</summary>
-    public TrailerText Trailers => field ??= new TrailerText(Memory, ChunkFilter.MaxTrailerBytes);
+    public TrailerText Trailers => field ??= new TrailerText(Memory, loop.Memory.BufferSize);
 
     public ClientStreams RentClient() => _clients.TryPop(out var client) ? client : new ClientStreams(loop);
 

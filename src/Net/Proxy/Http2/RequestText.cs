@@ -14,6 +14,8 @@ internal sealed class RequestText(StreamMemory memory, int longest) : FieldText(
 
     public bool IsHead { get; private set; }
 
+    public bool HasMethod => _method is not null;
+
     private ReadOnlySpan<byte> Authority => Text(_authority);
 
     /// <summary>Begins a request.</summary>

@@ -11,17 +11,28 @@ internal sealed class ServerStreams(EventLoop loop) : Http2Connection(loop), IYi
     // RFC 9113 section 6.5.2 recommends at least as many; a server's SETTINGS say how many it takes.
     private const uint UsualStreams = 100;
 
+    // Only the windows of the streams limit a server, so that paused clients cannot use up the window of the others.
+    private const int InitialWindow = 1 << 30;
+
+    // A client that cancels sooner says nothing about the server, and must not cost the other clients a new connection.
+    private const long MinSilenceMilliseconds = 250;
+
     private ServerConnection _socket = null!;
     private uint _mostStreams;
     private bool _takesWebSockets;
     private bool _isRetired;        // the server takes no more
     private bool _isYielded;
-    private long _heard;            // when the server said something last, by the loop's clock
+    private int _lastWritten;       // the highest stream ID that the server has been sent
+    private long _silentSince;      // when the first request began after the server last sent something; long.MaxValue if none has
 
     /// <summary>Whether one more request may go over it.</summary>
-    public bool HasPlace => !HasFailed && !_isRetired && Count < _mostStreams && LastStream < int.MaxValue - 2;
+    public bool HasPlace => !HasFailed && !_isRetired && Count < _mostStreams && LastStream < int.MaxValue / 2;
 
     public override bool? TakesWebSockets => HasSettings ? _takesWebSockets : null;
+
+    public override int MaxWindowGrowth => int.MaxValue;
+
+    protected override bool IsPeerClient => false;
 
     /// <summary>Has the socket.</summary>
     public ServerConnection Carrier => _socket;
@@ -32,19 +43,19 @@ internal sealed class ServerStreams(EventLoop loop) : Http2Connection(loop), IYi
     /// <summary>Begins on a connection that is there.</summary>
     public void Begin(ServerConnection socket)
     {
-        (_socket, _mostStreams, _takesWebSockets, _isRetired, _isYielded, _heard) = (socket, UsualStreams, false, false, false, -1);
-        Generation = socket.Server.Generation;
-        Begin(socket, default, awaitsPreface: false);
+        (_socket, _mostStreams, _takesWebSockets, _isRetired, _isYielded) = (socket, UsualStreams, false, false, false);
+        (Generation, _lastWritten, _silentSince) = (socket.Server.Generation, 0, long.MaxValue);
+        Begin(socket, default, InitialWindow);
         FrameHeader.Preface.CopyTo(Output.Next(FrameHeader.Preface.Length));
         Output.Add(FrameHeader.Preface.Length);
-        SaySettings((Http2Setting.EnablePush, 0u), (Http2Setting.MaxHeaderListSize, (uint)Loop.Memory.BufferSize));
+        SaySettings(InitialWindow, (Http2Setting.EnablePush, 0u), (Http2Setting.MaxHeaderListSize, (uint)Loop.Memory.BufferSize));
     }
 
     /// <summary>Begins a request.</summary>
     public void Open(Http2Stream stream)
     {
         LastStream += LastStream == 0 ? 1 : 2;
-        stream.Opened = Loop.Now;
+        _silentSince = Math.Min(_silentSince, Loop.Now);
         stream.Open(this, LastStream, StreamSpeech.Request);
     }
 
@@ -55,7 +66,7 @@ internal sealed class ServerStreams(EventLoop loop) : Http2Connection(loop), IYi
     public void Move()
     {
         if (_socket.Readable)
-            _heard = Loop.Now;
+            _silentSince = long.MaxValue;
         var state = Read();
         if (state == FramesState.Yielded && !_isYielded)
             Loop.RunAgain(this);
@@ -76,7 +87,7 @@ internal sealed class ServerStreams(EventLoop loop) : Http2Connection(loop), IYi
     {
         base.Remove(stream);
         // Somebody gave up waiting, and nothing has come for anybody: the server may have gone without a word, which the kernel notices after minutes.
-        _isRetired |= !stream.HasHead && !stream.IsDenied && _heard < stream.Opened;
+        _isRetired |= !stream.HasHead && !stream.IsDenied && Loop.Now - _silentSince >= MinSilenceMilliseconds;
         if (Count == 0 && _isRetired)
             Output.Drop();
         // Not now, as this may be within the reading of frames.
@@ -94,7 +105,31 @@ internal sealed class ServerStreams(EventLoop loop) : Http2Connection(loop), IYi
             Move();
     }
 
-    protected override void Blame(Http2Offence offence) => _socket.Server.AnsweredBadly();
+    protected override void Blame(Http2Violation violation)
+    {
+        var server = _socket.Server;
+        server.AnsweredBadly();
+        Loop.Streams.Violations.Add(isServer: true, server.Backend.Name, violation, server.Address, CurrentFrame);
+    }
+
+    // A later request may have found room first. Stream IDs must increase on the wire (RFC 9113 section 5.1.1).
+    protected override void OnWritingHead(Http2Stream stream)
+    {
+        if (stream.Id < _lastWritten)
+            stream.Renumber(LastStream += 2);
+        _lastWritten = stream.Id;
+    }
+
+    protected override void Abandon(Http2Stream stream)
+    {
+        if (stream.HasEnded)
+            stream.Detach();
+        // If the connection has never worked, the server is at fault and another attempt would fail too.
+        else if (stream.IsUnbegun && HasSettings)
+            stream.Refuse();
+        else
+            stream.Break();
+    }
 
     protected override void Take(Http2Setting setting, uint value)
     {
@@ -123,13 +158,13 @@ internal sealed class ServerStreams(EventLoop loop) : Http2Connection(loop), IYi
 
     protected override void TakeFields(int stream, bool isEnd)
     {
-        if (Streams.Find(stream) is not { } open)
+        if (Streams.Find(stream) is not { IsReset: false } open)
         {
             // They change what later ones mean all the same.
             var nobody = Loop.Streams.Trailers;
             nobody.Begin();
             if (Decode(nobody))
-                RefuseClosed(stream);
+                CountControlFrame(Http2Violation.StrayHeaderFlood);
         }
         else if (open.HasHead)
         {

@@ -1,40 +1,47 @@
 using System.Buffers;
 using System.Buffers.Text;
+using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>
 /// What one stream has received, as a reader of HTTP/1 gets it: the head as text, the body as it is or in chunks, and trailers behind it. Bytes are read
-/// where they were received; what nobody reads at once is kept in a block. Used by the loop's thread.
+/// where they were received; what nobody reads at once is queued. Used by the loop's thread.
 /// </summary>
 internal unsafe struct StreamInput(StreamMemory memory)
 {
     // Four digits of a size with CRLF, and CRLF behind the chunk.
     private const int ChunkFrame = 4 + 2 + 2;
 
-    private byte* _block;       // rented while it holds bytes
-    private byte* _next;        // in the block, or where they were received
-    private int _left;
-    private int _head;          // of them, at the beginning
-    private int _trailers;      // of them, at the end
+    private SegmentQueue _queue = new(memory);
+    private byte* _borrowed;    // follows the queue, and is valid until the event is over
+    private int _borrowedCount;
+    private int _head;          // unread bytes that belong to heads
+    private byte* _trailers;    // a rented block
+    private int _trailersLength;
     private bool _isChunked;
     private bool _isEnded;
     private bool _isOver;       // the reader has been told the end
 
     /// <summary>Bytes of the body that wait to be read.</summary>
-    public readonly int Waiting => _left - _head - _trailers;
+    public readonly int Waiting => Unread - _head;
 
     /// <summary>A read would yield something.</summary>
-    public readonly bool IsReadable => _left > 0 || (_isEnded && !_isOver);
+    public readonly bool IsReadable => Unread > 0 || (_isEnded && !_isOver);
 
     /// <summary>All of the body has been received.</summary>
     public readonly bool IsEnded => _isEnded;
 
-    /// <summary>Whether so many bytes can be kept beside what nobody has read yet. Only a server's interim answers come without a limit of their own.</summary>
-    public readonly bool HasRoom(int count) => _left + count <= StreamMemory.BlockSize;
+    /// <summary>The field lines of the trailers, without an empty line. Valid until <see cref="Drop"/>.</summary>
+    public readonly ReadOnlySpan<byte> Trailers => new(_trailers, _trailersLength);
+
+    private readonly int Unread => _queue.Count + _borrowedCount;
+
+    /// <summary>Whether another head can be queued. Flow control does not limit a server's interim responses.</summary>
+    public readonly bool HasRoomForHead(int count) => _head + count <= StreamMemory.BlockSize;
 
     /// <summary>Begins a message.</summary>
-    public void Begin() => (_left, _head, _trailers, _isChunked, _isEnded, _isOver) = (0, 0, 0, false, false, false);
+    public void Begin() => (_borrowedCount, _head, _trailersLength, _isChunked, _isEnded, _isOver) = (0, 0, 0, false, false, false);
 
     /// <summary>Takes in a head.</summary>
     /// <param name="isChunked">It tells of a body in chunks.</param>
@@ -59,11 +66,11 @@ internal unsafe struct StreamInput(StreamMemory memory)
     /// <summary>Takes in the fields behind the body, which has ended with them.</summary>
     public void AddTrailers(byte* bytes, int count)
     {
-        // Without chunks there is no place for them.
-        if (_isChunked && count > 0)
+        if (count > 0)
         {
-            Add(bytes, count);
-            _trailers = count;
+            _trailers = memory.Rent();
+            _trailersLength = count;
+            Buffer.MemoryCopy(bytes, _trailers, StreamMemory.BlockSize, count);
         }
 
         End(isEnd: true);
@@ -72,11 +79,8 @@ internal unsafe struct StreamInput(StreamMemory memory)
     /// <summary>The event is over in which they were taken in: keeps what was not read.</summary>
     public void Keep()
     {
-        if (_left == 0 || _block != null)
-            return;
-        _block = memory.Rent();
-        Buffer.MemoryCopy(_next, _block, StreamMemory.BlockSize, _left);
-        _next = _block;
+        _queue.Enqueue(_borrowed, _borrowedCount);
+        _borrowedCount = 0;
     }
 
     /// <summary>Reads.</summary>
@@ -95,7 +99,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
 
         if (!_isChunked)
         {
-            consumed = Math.Min(_left, size);
+            consumed = Math.Min(Unread, size);
             Take(buffer, consumed);
             // Who passes on whatever comes wants to read the end as well.
             _isOver = _isEnded && consumed == 0;
@@ -114,14 +118,16 @@ internal unsafe struct StreamInput(StreamMemory memory)
             count += 2;
         }
 
-        if (_isEnded && !_isOver && Waiting == 0 && size - count >= 5 + _trailers)
+        // HTTP/1 gets short trailers only. Another stream takes them from Trailers, whatever their length.
+        var trailers = _trailersLength + 2 <= ChunkFilter.MaxTrailerBytes ? Trailers : default;
+        if (_isEnded && !_isOver && Waiting == 0 && size - count >= 5 + trailers.Length)
         {
             "0\r\n"u8.CopyTo(new Span<byte>(buffer + count, 3));
-            count += 3 + _trailers;
-            Take(buffer + count - _trailers, _trailers);
+            trailers.CopyTo(new Span<byte>(buffer + count + 3, trailers.Length));
+            count += 3 + trailers.Length;
             "\r\n"u8.CopyTo(new Span<byte>(buffer + count, 2));
             count += 2;
-            (_trailers, _isOver) = (0, true);
+            _isOver = true;
         }
 
         return count;
@@ -130,9 +136,10 @@ internal unsafe struct StreamInput(StreamMemory memory)
     /// <summary>Forgets what nobody has read.</summary>
     public void Drop()
     {
-        if (_block != null)
-            memory.Return(_block);
-        _block = _next = null;
+        _queue.Clear();
+        if (_trailers != null)
+            memory.Return(_trailers);
+        _trailers = null;
         Begin();
         _isEnded = _isOver = true;
     }
@@ -147,32 +154,18 @@ internal unsafe struct StreamInput(StreamMemory memory)
 
     private void Add(byte* bytes, int count)
     {
-        if (_left == 0 && _block == null)
-        {
-            _next = bytes;
-            _left = count;
-            return;
-        }
-
         Keep();
-        if (_next + _left + count > _block + StreamMemory.BlockSize)
-        {
-            Buffer.MemoryCopy(_next, _block, StreamMemory.BlockSize, _left);
-            _next = _block;
-        }
-
-        Buffer.MemoryCopy(bytes, _next + _left, count, count);
-        _left += count;
+        _borrowed = bytes;
+        _borrowedCount = count;
     }
 
     private void Take(byte* to, int count)
     {
-        Buffer.MemoryCopy(_next, to, count, count);
-        _next += count;
-        _left -= count;
-        if (_left > 0 || _block == null)
-            return;
-        memory.Return(_block);
-        _block = _next = null;
+        var queued = Math.Min(count, _queue.Count);
+        _queue.Dequeue(to, queued);
+        count -= queued;
+        Buffer.MemoryCopy(_borrowed, to + queued, count, count);
+        _borrowed += count;
+        _borrowedCount -= count;
     }
 }

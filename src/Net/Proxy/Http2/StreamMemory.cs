@@ -7,13 +7,16 @@ namespace HaActors.Net.Proxy.Http2;
 /// What the HTTP/2 connections of a loop share: where frames are received, where heads become text, and blocks for what streams have not read yet.
 /// Outside of the garbage collector's heap. Used by one thread.
 /// </summary>
-internal sealed unsafe class StreamMemory : IDisposable
+internal sealed unsafe class StreamMemory(MemoryBudget budget) : IDisposable
 {
-    /// <summary>Most bytes that a stream may be sent before they are read: the window that every stream begins with, RFC 9113 section 6.9.2.</summary>
+    /// <summary>The flow-control window that every stream begins with, RFC 9113 section 6.9.2.</summary>
     public const int Window = 65_535;
 
-    /// <summary>A window with the longest head before it, or what was received of frames that cannot be dealt with yet.</summary>
+    /// <summary>Holds a header block, trailers, or received frames that cannot be processed yet.</summary>
     public const int BlockSize = 128 * 1024;
+
+    /// <summary>The unit of memory for the unread bytes of a stream.</summary>
+    public const int SegmentSize = 16 * 1024;
 
     /// <summary>Most bytes of one read; several frames fit, and so does what was read as HTTP/1.</summary>
     public const int InputSize = 64 * 1024;
@@ -22,8 +25,12 @@ internal sealed unsafe class StreamMemory : IDisposable
     public const int TextSize = NodeSettings.MostBufferSize + (4 * 1024);
 
     private const int KeptBlocks = 64;
+    private const int KeptSegments = 256;
 
     private readonly Stack<nint> _blocks = new(KeptBlocks);
+    private readonly Stack<nint> _segments = new(KeptSegments);
+
+    public MemoryBudget Budget => budget;
 
     /// <summary>Where every read goes first.</summary>
     public byte* Input { get; private set; } = (byte*)NativeMemory.Alloc(InputSize);
@@ -33,6 +40,27 @@ internal sealed unsafe class StreamMemory : IDisposable
 
     /// <summary>Blocks that connections hold now.</summary>
     public int HeldBlocks { get; private set; }
+
+    /// <summary>Segments that streams hold now.</summary>
+    public int HeldSegments { get; private set; }
+
+    /// <summary>The unread bytes of all streams exceed this loop's part of the budget.</summary>
+    public bool IsOverBudget => (long)HeldSegments * SegmentSize > budget.PerLoop;
+
+    public byte* RentSegment()
+    {
+        HeldSegments++;
+        return _segments.TryPop(out var segment) ? (byte*)segment : (byte*)NativeMemory.Alloc(SegmentSize);
+    }
+
+    public void ReturnSegment(byte* segment)
+    {
+        HeldSegments--;
+        if (_segments.Count < KeptSegments)
+            _segments.Push((nint)segment);
+        else
+            NativeMemory.Free(segment);
+    }
 
     public byte* Rent()
     {
@@ -51,9 +79,10 @@ internal sealed unsafe class StreamMemory : IDisposable
 
     public void Dispose()
     {
-        foreach (var block in _blocks)
+        foreach (var block in _blocks.Concat(_segments))
             NativeMemory.Free((void*)block);
         _blocks.Clear();
+        _segments.Clear();
         NativeMemory.Free(Input);
         NativeMemory.Free(Text);
         Input = Text = null;

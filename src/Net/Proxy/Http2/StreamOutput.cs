@@ -19,8 +19,11 @@ internal enum StreamSpeech : byte
 /// </summary>
 internal struct StreamOutput
 {
-    // What a head may grow by where it becomes fields: two bytes for each of a hundred long ones.
+    // What a head usually grows by where it becomes fields: two bytes for each of a hundred long ones.
     private const int Growth = 256;
+
+    // What it can grow by at worst, with pseudo-headers and the fields that rules add.
+    private const int MaxGrowth = 2048;
 
     private enum Part : byte
     {
@@ -29,6 +32,7 @@ internal struct StreamOutput
         ChunkSize,
         ChunkEnd,
         Trailers,
+        SourceEnd,
         Over,
     }
 
@@ -39,6 +43,9 @@ internal struct StreamOutput
 
     /// <summary>The end of the stream has been written.</summary>
     public readonly bool IsOver => _part == Part.Over;
+
+    /// <summary>As <see cref="Http2Stream.AwaitsSource"/>.</summary>
+    public readonly bool AwaitsSource => _part == Part.SourceEnd;
 
     /// <summary>Nothing has been written but interim answers.</summary>
     public readonly bool IsUnbegun => _part == Part.Head;
@@ -96,6 +103,27 @@ internal struct StreamOutput
         return IsOver;
     }
 
+    /// <summary>The error code for closing the stream before both sides have ended it.</summary>
+    /// <param name="abort">What was sent is not all.</param>
+    public readonly Http2Error ResetCode(bool abort) =>
+        _speech == StreamSpeech.Request ? Http2Error.Cancel
+        // RFC 9113 section 8.1: a client that has the whole response need not finish its request.
+        : IsOver ? Http2Error.None
+        : abort && !IsUnbegun ? Http2Error.Internal : Http2Error.Cancel;
+
+    /// <summary>Writes the trailers or the end of the source stream. Needs no window and does not wait for room.</summary>
+    /// <returns>False if the source has not ended yet.</returns>
+    public bool TryRelayEnd(Http2Stream stream)
+    {
+        if (stream.Source is not { HasEnded: true } source)
+            return false;
+        WriteEnd(stream, source.Trailers);
+        return true;
+    }
+
+    /// <summary>Whether the frame with the last byte of the body can end the stream, because no trailers will follow.</summary>
+    private static bool EndsWithBody(Http2Stream stream) => stream.Source is null or { HasEnded: true, Trailers.IsEmpty: true };
+
     private int WriteHead(Http2Stream stream, ReadOnlySpan<byte> text, bool isLast)
     {
         var length = text.IndexOf("\r\n\r\n"u8) + 4;
@@ -107,10 +135,8 @@ internal struct StreamOutput
 
         if (!stream.Carrier.HasRoom(FrameHeader.Size + length + Growth))
             return 0;
-        var output = stream.Carrier.Output;
-        var most = Math.Min(output.Room - FrameHeader.Size, FrameHeader.LeastMaxLength);
-        var frame = output.Next(FrameHeader.Size + most);
-        var block = new HeadBlock(frame.Slice(FrameHeader.Size, most), stream.Carrier.Fields);
+        var room = stream.Carrier.Output.NextHeaderBlock(length + MaxGrowth);
+        var block = new HeadBlock(room, stream.Carrier.Fields, stream.Carrier.MustResizeTable);
         var isSecure = stream.Carrier.Socket.IsSecure;
         var status = _speech == StreamSpeech.Request ? block.AddRequest(text[..length], isSecure) : block.AddAnswer(text[..length]);
         if (block.AsksWebSocket)
@@ -118,7 +144,7 @@ internal struct StreamOutput
             if (stream.Carrier.TakesWebSockets is not { } isTaken)
                 return 0;
             IsDenied = !isTaken;
-            block = new HeadBlock(frame.Slice(FrameHeader.Size, most), stream.Carrier.Fields);
+            block = new HeadBlock(room, stream.Carrier.Fields, stream.Carrier.MustResizeTable);
             block.AddRequest(text[..length], isSecure, isWebSocket: true);
             stream.Proof = WebSocketProof.Of(block.WebSocketKey);
         }
@@ -130,20 +156,22 @@ internal struct StreamOutput
         }
 
         AsksHead = _speech == StreamSpeech.Request && text.StartsWith("HEAD "u8);
+        var next = Part.Head;
         if (status is 0 or 101 or >= 200)
         {
-            (_kind, _left) = (_speech == StreamSpeech.AnswerToHead || status is 204 or 304 ? BodyKind.None : block.Body, block.ContentLength);
-            _part = _kind switch
+            var isBodiless = _speech == StreamSpeech.AnswerToHead || status is 204 or 304;
+            (_kind, _left) = (isBodiless ? BodyKind.None : block.Body, block.ContentLength);
+            next = _kind switch
             {
-                BodyKind.None => Part.Over,
+                BodyKind.None => isBodiless || EndsWithBody(stream) ? Part.Over : Part.SourceEnd,
                 BodyKind.Chunked => Part.ChunkSize,
                 BodyKind.UntilClose when isLast && length == text.Length => Part.Over,
                 _ => Part.Data,
             };
         }
 
-        new FrameHeader(block.Length, FrameType.Headers, FrameFlags.EndHeaders | (IsOver ? FrameFlags.EndStream : 0), stream.Id).Write(frame);
-        output.Add(FrameHeader.Size + block.Length);
+        stream.Carrier.WriteHeaders(stream, block.Length, isEnd: next == Part.Over);
+        _part = next;
         return length;
     }
 
@@ -157,13 +185,13 @@ internal struct StreamOutput
         var isEnd = false;
         if (_kind == BodyKind.Length)
         {
-            isEnd = count == _left;
+            isEnd = count == _left && EndsWithBody(stream);
         }
         else if (_kind == BodyKind.UntilClose)
         {
             isEnd = isLast && count == text.Length;
         }
-        else if (count == _left && text[count..].StartsWith("\r\n0\r\n\r\n"u8))
+        else if (count == _left && text[count..].StartsWith("\r\n0\r\n\r\n"u8) && EndsWithBody(stream))
         {
             // The last chunk and no trailers: that is said by a flag.
             (isEnd, behind) = (true, 7);
@@ -179,6 +207,8 @@ internal struct StreamOutput
             _part = Part.Over;
         else if (_kind == BodyKind.Chunked && _left == 0)
             _part = Part.ChunkEnd;
+        else if (_kind == BodyKind.Length && _left == 0)
+            _part = Part.SourceEnd;
         return count + behind;
     }
 
@@ -204,24 +234,31 @@ internal struct StreamOutput
 
     private int WriteTrailers(Http2Stream stream, ReadOnlySpan<byte> text)
     {
-        var output = stream.Carrier.Output;
         var isBare = text.StartsWith("\r\n"u8);
         var length = isBare ? 2 : text.IndexOf("\r\n\r\n"u8) + 4;
         IsBroken = length < 4 && !isBare;
         if (IsBroken || !stream.Carrier.HasRoom(FrameHeader.Size + length + Growth))
             return 0;
+        if (stream.Source is null)
+            WriteEnd(stream, text[..(length - 2)]);
+        else
+            _part = Part.SourceEnd;
+        return length;
+    }
+
+    private void WriteEnd(Http2Stream stream, ReadOnlySpan<byte> trailers)
+    {
+        var carrier = stream.Carrier;
         _part = Part.Over;
-        if (isBare)
+        if (trailers.IsEmpty)
         {
-            output.Add(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
-            return length;
+            carrier.Output.Add(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
+            return;
         }
 
-        var frame = output.Next(FrameHeader.Size + length + Growth);
-        var block = new HeadBlock(frame[FrameHeader.Size..], stream.Carrier.Fields);
-        block.AddFields(text);
-        new FrameHeader(block.Length, FrameType.Headers, FrameFlags.EndHeaders | FrameFlags.EndStream, stream.Id).Write(frame);
-        output.Add(FrameHeader.Size + block.Length);
-        return length;
+        // The encoded form of a field is at most two bytes longer than its line, and only if the line is long.
+        var block = new HeadBlock(carrier.Output.NextHeaderBlock(trailers.Length + MaxGrowth), carrier.Fields, carrier.MustResizeTable);
+        block.AddFields(trailers);
+        carrier.WriteHeaders(stream, block.Length, isEnd: true);
     }
 }

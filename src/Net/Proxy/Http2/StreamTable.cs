@@ -73,13 +73,13 @@ internal sealed class StreamTable
         return true;
     }
 
-    /// <summary>The peer has not looked at those behind this one, and will not.</summary>
+    /// <summary>The peer has not looked at those behind this one, and will not. Requests that are still unsent are refused too.</summary>
     public void RefuseBehind(int last)
     {
         // They leave the list on their way, which moves none but the last one.
         for (var i = _all.Count - 1; i >= 0; i--)
         {
-            if (i < _all.Count && _all[i].Id > last)
+            if (i < _all.Count && (_all[i].Id > last || _all[i].IsUnbegun))
                 _all[i].Refuse();
         }
     }

@@ -10,11 +10,11 @@ namespace HaActors.Net.Proxy;
 internal readonly record struct LimitSource(UInt128 Number, ulong Start)
 {
     /// <param name="address">4 or 16 bytes.</param>
-    public static LimitSource Of(ReadOnlySpan<byte> address, LimitKey key) => new(
-        address.Length == 4
-            ? AddressRanges.Number(address) & (UInt128.MaxValue << (32 - key.Length4))
-            : AddressRanges.Number(address) & (UInt128.MaxValue << (128 - key.Length6)),
-        0);
+    public static LimitSource Of(ReadOnlySpan<byte> address, LimitKey key)
+    {
+        var number = AddressRanges.Number(address);
+        return new LimitSource(number & (UInt128.MaxValue << (128 - Networks.PrefixLength(number, key.Length4, key.Length6))), 0);
+    }
 
     /// <summary>The source of a request by a header or cookie; false: it has none.</summary>
     public static bool TryRead(RequestHead head, ReadOnlySpan<byte> bytes, RequestKey key, out LimitSource source)

@@ -33,6 +33,15 @@ public static class Networks
     {
         Span<byte> bytes = stackalloc byte[16];
         BinaryPrimitives.WriteUInt128BigEndian(bytes, number);
-        return number >> Bits4 == 0xFFFF ? new IPNetwork(new IPAddress(bytes[12..]), length4) : new IPNetwork(new IPAddress(bytes), length6);
+        return number >> Bits4 == 0xFFFF
+            ? new IPNetwork(new IPAddress(bytes[12..]), length4)
+            : new IPNetwork(new IPAddress(bytes), PrefixLength(number, length4, length6));
     }
+
+    /// <summary>
+    /// The number of leading bits, out of 128, that identify a client. No subscriber has a prefix in ::/8. That range holds IPv4 clients,
+    /// mapped or translated by NAT64 (64:ff9b::/96 and 64:ff9b:1::/48), so one /64 of it would be the whole IPv4 Internet.
+    /// </summary>
+    internal static int PrefixLength(UInt128 number, int length4, int length6) =>
+        number >> (Bits6 - 8) == 0 ? length4 + Bits6 - Bits4 : length6;
 }

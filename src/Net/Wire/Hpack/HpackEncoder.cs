@@ -9,6 +9,17 @@ public static class HpackEncoder
     /// <summary>A shorter cookie could be guessed letter by letter from the length of blocks (section 7.1.3), bytes.</summary>
     private const int SafeCookie = 20;
 
+    /// <summary>
+    /// Writes a dynamic table size update to 0 (section 6.3). After the peer has reduced SETTINGS_HEADER_TABLE_SIZE, the next block must
+    /// begin with an update, even if the table is never used (section 4.2).
+    /// </summary>
+    /// <returns>The number of bytes written.</returns>
+    public static int WriteEmptyTableSize(Span<byte> target)
+    {
+        target[0] = 0x20;
+        return 1;
+    }
+
     /// <summary>Writes one field.</summary>
     /// <param name="name">In lower case, as HTTP/2 has it.</param>
     /// <param name="written">Bytes of the target that the field takes; 0 if it has no room for it.</param>

@@ -28,9 +28,10 @@ internal sealed class HttpPlane : IDisposable
         int servers = 1,
         StickSettings? stick = null,
         BalanceAlgorithm balance = BalanceAlgorithm.RoundRobin,
-        int maxConnections = 0)
+        int maxConnections = 0,
+        int bufferSize = NodeSettings.LeastBufferSize)
     {
-        _plane = new LoopbackPlane(loops: 1, timeouts: timeouts, http: http ?? new HttpSettings(), logs: 1);
+        _plane = new LoopbackPlane(loops: 1, timeouts: timeouts, http: http ?? new HttpSettings(), logs: 1, bufferSize: bufferSize);
         Listeners = [.. Enumerable.Range(0, servers).Select(_ => _plane.Listen())];
         Pool = LoopbackPlane.Pool(maxConnections, Listeners) with { Balancing = new() { Stick = stick, QueueTimeout = LoopbackPlane.Patience }, Http = pool ?? new HttpPoolSettings(), Balance = balance };
         Plane.ReplacePool(Pool);

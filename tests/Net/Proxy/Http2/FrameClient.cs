@@ -26,6 +26,7 @@ internal sealed class FrameClient : IFieldSink
     private FrameClient(Socket socket, ReadOnlySpan<byte> preface, (Http2Setting Name, uint Value)[] settings)
     {
         _socket = socket;
+        _socket.NoDelay = true;
         _socket.Send([.. preface, .. Frame(FrameType.Settings, 0, 0, Settings(settings))]);
     }
 
@@ -39,13 +40,50 @@ internal sealed class FrameClient : IFieldSink
     /// <summary>Bytes that the other side has given for DATA since the connection began, by stream.</summary>
     public Dictionary<int, long> Windows { get; } = [];
 
+    /// <summary>The header block that was received last.</summary>
+    public byte[] LastBlock { get; private set; } = [];
+
+    /// <summary>Sends a header block, with CONTINUATION frames if it is long.</summary>
+    public void SendHeaders(int stream, bool isEnd, params string[] fields)
+    {
+        var fragments = Block(fields).Chunk(FrameHeader.LeastMaxLength).ToArray();
+        for (var i = 0; i < fragments.Length; i++)
+        {
+            var flags = (i == fragments.Length - 1 ? FrameFlags.EndHeaders : 0) | (i == 0 && isEnd ? FrameFlags.EndStream : 0);
+            Send(i == 0 ? FrameType.Headers : FrameType.Continuation, flags, stream, fragments[i]);
+        }
+    }
+
+    /// <summary>Waits until the other side has processed all frames sent so far. It must have nothing else to send.</summary>
+    public void Ping()
+    {
+        Send(FrameType.Ping, 0, 0, new byte[8]);
+        Assert.StartsWith("Ping Ack", Next());
+    }
+
+    public void Reset(int stream, Http2Error error) => Send(FrameType.ResetStream, 0, stream, Number((uint)error));
+
+    /// <summary>Reads the DATA frames of a stream until there are this many bytes.</summary>
+    public string ReadBody(int stream, int length)
+    {
+        var body = new StringBuilder();
+        while (body.Length < length)
+        {
+            var frame = Next();
+            Assert.StartsWith($"DATA {stream} ", frame);
+            body.Append(frame.AsSpan(frame.LastIndexOf(' ') + 1));
+        }
+
+        return body.ToString();
+    }
+
     /// <summary>Sends a list of fields.</summary>
     /// <param name="fields">"name=value" each; those of GET / come first where none begins with a colon.</param>
     public void Ask(int stream, bool isEnd, params string[] fields)
     {
         if (!fields.Any(field => field.StartsWith(':')))
             fields = [":method=GET", ":scheme=http", ":authority=a", ":path=/", .. fields];
-        Send(FrameType.Headers, FrameFlags.EndHeaders | (isEnd ? FrameFlags.EndStream : 0), stream, Block(fields));
+        SendHeaders(stream, isEnd, fields);
     }
 
     public void Say(int stream, string text, bool isEnd = false) =>
@@ -115,6 +153,20 @@ internal sealed class FrameClient : IFieldSink
         return true;
     }
 
+    private byte[] ReadContinuations(FrameHeader header, byte[] block)
+    {
+        var stream = header.Stream;
+        Assert.Equal(Http2Error.None, header.Judge());
+        while (!header.Has(FrameFlags.EndHeaders))
+        {
+            header = FrameHeader.Read(_socket.HearsBytes(FrameHeader.Size));
+            Assert.Equal((FrameType.Continuation, stream, Http2Error.None), (header.Type, header.Stream, header.Judge()));
+            block = [.. block, .. _socket.HearsBytes(header.Length)];
+        }
+
+        return block;
+    }
+
     private string Describe(FrameHeader header, byte[] payload)
     {
         var end = header.Type is FrameType.Data or FrameType.Headers && header.Has(FrameFlags.EndStream) ? " end" : "";
@@ -122,7 +174,8 @@ internal sealed class FrameClient : IFieldSink
         {
             case FrameType.Headers:
                 _fields.Clear();
-                Assert.Equal(HpackResult.Done, _decoder.Decode(payload, this));
+                LastBlock = ReadContinuations(header, payload);
+                Assert.Equal(HpackResult.Done, _decoder.Decode(LastBlock, this));
                 return $"HEADERS {header.Stream}{end}{_fields}";
             case FrameType.Data:
                 return $"DATA {header.Stream}{end} {Encoding.Latin1.GetString(payload)}".TrimEnd();

@@ -22,6 +22,9 @@ public sealed class OddFrameTests
     [InlineData("5.1", "ResetStream 0 1 00000008", "Protocol")]
     [InlineData("5.1", "WindowUpdate 0 1 00000008", "Protocol")]
     [InlineData("5.1.1", "Headers 5 2 " + Get, "Protocol")]
+    [InlineData("5.1.1", "Headers 5 5 " + Get + "|Headers 5 3 " + Get, "Protocol")]
+    [InlineData("5.1", Asked + "|ResetStream 0 1 00000008|" + Asked, "StreamClosed")]
+    [InlineData("RFC 7540, 5.3.1", "Priority 0 1 0000000110", "Protocol")]
     [InlineData("6.1", "Data 0 0 00", "Protocol")]
     [InlineData("6.1", Open + "|Data 8 1 05 01020304", "Protocol")]
     [InlineData("6.1", Open + "|Data 8 1 ", "Protocol")]
@@ -64,6 +67,7 @@ public sealed class OddFrameTests
     [Theory]
     [InlineData("5.1", Asked + "|Data 1 1 00", "StreamClosed")]
     [InlineData("5.1", Asked + "|Headers 5 1 " + Get, "StreamClosed")]
+    [InlineData("RFC 7540, 5.3.1", "Headers 25 1 0000000110" + Get, "Protocol")]
     [InlineData("6.3", Asked + "|Priority 0 1 00000000", "FrameSize")]
     [InlineData("6.9", Asked + "|WindowUpdate 0 1 00000000", "Protocol")]
     [InlineData("6.9.1", Asked + "|WindowUpdate 0 1 7FFFFFFF", "FlowControl")]
@@ -133,6 +137,7 @@ public sealed class OddFrameTests
         while (client.Next() is var next && next != "GOAWAY EnhanceYourCalm")
             Assert.NotEqual("end", next);
         LoopbackPlane.Until(() => plane.Www.Offences[(int)offence] == 1, "the reason is counted");
+        LoopbackPlane.Until(() => plane.Plane.Read().Http2Violations is [{ IsServer: false, Name: "www" }], "the violation is reported");
         LoopbackPlane.Until(() => plane.Www.Sessions == 0, "the connection ends");
         await flood.WaitAsync(LoopbackPlane.Patience);
     }

@@ -260,5 +260,8 @@ public sealed class ServerStreamTests
         client.Hears("HTTP/1.1 502 Bad Gateway\r\n");
         server.Hears("GOAWAY Protocol");
         plane.EndsWith(SessionOutcome.ServerReset, "SH");
+        var report = Assert.Single(plane.Plane.Read().Http2Violations);
+        Assert.Equal((true, "app", "server push is not enabled"), (report.IsServer, report.Name, report.Description));
+        Assert.Equal(plane.Listeners[0].LocalEndPoint, report.Peer);
     }
 }

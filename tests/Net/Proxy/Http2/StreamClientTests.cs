@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
@@ -74,6 +75,26 @@ public sealed class StreamClientTests
         Assert.EndsWith($"\"POST https://{plane.Endpoint}/ HTTP/2.0\"", behind.Line());
         await stop.CancelAsync();
         await server;
+    }
+
+    [Fact]
+    public void Client_that_negotiated_http2_gets_goaway_for_an_invalid_preface()
+    {
+        using var authority = new TestAuthority();
+        var tls = new TlsBindSettings([authority.ForBind("localhost")], ["h2", "http/1.1"], TlsVersion.Tls12, null, false);
+        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings(), tls: tls);
+        using var client = new SslStream(new NetworkStream(plane.Connect(), ownsSocket: true));
+        client.AuthenticateAsClient(new SslClientAuthenticationOptions
+        {
+            TargetHost = "localhost",
+            ApplicationProtocols = [SslApplicationProtocol.Http2],
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+        });
+
+        client.Write("INVALID CONNECTION PREFACE\r\n\r\n"u8);
+
+        using var reader = new StreamReader(client, System.Text.Encoding.Latin1);
+        Assert.EndsWith("\a\0\0\0\0\0\0\0\0\0\0\0\0\u0001", reader.ReadToEnd());
     }
 
     /// <summary>Answers each request with its body, on a thread for each connection.</summary>

@@ -1,0 +1,25 @@
+using System.Text;
+
+namespace HaActors.Net.Proxy.Http;
+
+/// <summary>Recognizes messages that may stay open and silent for a long time, as a tunnel does.</summary>
+internal static class StreamingContent
+{
+    /// <summary>Whether it is a message of gRPC or gRPC-Web.</summary>
+    public static bool IsGrpc(MessageHead head, ReadOnlySpan<byte> bytes) => HasContentType(head, bytes, "application/grpc"u8);
+
+    /// <summary>Whether it is a response of gRPC or carries server-sent events.</summary>
+    public static bool IsStream(ResponseHead head, ReadOnlySpan<byte> bytes) =>
+        IsGrpc(head, bytes) || HasContentType(head, bytes, "text/event-stream"u8);
+
+    private static bool HasContentType(MessageHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> prefix)
+    {
+        foreach (ref readonly var field in head.Fields)
+        {
+            if (MessageHead.IsNamed(bytes, field, "content-type"u8))
+                return field.ValueLength >= prefix.Length && Ascii.EqualsIgnoreCase(head.Value(bytes, field)[..prefix.Length], prefix);
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,37 @@
+namespace HaActors.Net.Proxy.Http2;
+
+/// <summary>
+/// A token bucket for frames that are cheap for a peer to send and that cost the proxy work. Time refills it slowly and useful traffic
+/// refills it too, so a peer is limited only when such frames outnumber its real work. Used by the loop's thread.
+/// </summary>
+internal struct FloodMeter
+{
+    /// <summary>The cost of a frame of which an idle peer may send 1000 in a burst and then 33 a second, as in nghttp2.</summary>
+    public const int Expensive = 30;
+
+    /// <summary>The cost of a frame of which an idle peer may send 30,000 in a burst and then 1000 a second.</summary>
+    public const int Cheap = 1;
+
+    private const int Burst = 1000 * Expensive;
+
+    // A peer reacts to frames long after they were written, but it must not save up for a flood.
+    private const int MaxBalance = 10 * Burst;
+
+    private long _refilledAt;
+    private int _balance;
+
+    /// <param name="now">The loop's clock, in milliseconds.</param>
+    public void Begin(long now) => (_refilledAt, _balance) = (now, Burst);
+
+    /// <summary>Credits useful traffic with a number of <see cref="Expensive"/> frames.</summary>
+    public void Earn(int frames) => _balance = Math.Min(_balance + (frames * Expensive), MaxBalance);
+
+    /// <returns>False if the peer has exceeded the limit.</returns>
+    public bool TrySpend(int cost, long now)
+    {
+        if (_balance < Burst)
+            _balance = (int)Math.Min(Burst, _balance + (now - _refilledAt));
+        _refilledAt = now;
+        return (_balance -= cost) >= 0;
+    }
+}

@@ -1,0 +1,46 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Native;
+using HaActors.Net.Wire.Http2;
+
+namespace HaActors.Net.Proxy.Http2;
+
+/// <summary>The HTTP/2 connections of one frontend or backend that were closed for one reason.</summary>
+/// <param name="IsServer">The peer is a server of the backend <paramref name="Name"/>, not a client of the frontend.</param>
+/// <param name="Peer">The peer of the latest connection.</param>
+/// <param name="Frame">The last frame that this peer sent; null if there was none.</param>
+/// <param name="Count">Connections since the start. A flood is undercounted.</param>
+public sealed record ViolationReport(
+    bool IsServer, string Name, string Description, IPEndPoint Peer, Http2Error Error, FrameHeader? Frame, long Count);
+
+/// <summary>Carries violations from the event loops to the reader of the data plane's counters.</summary>
+internal sealed class ViolationLog
+{
+    // The counters are read about once a second. The log needs an example of each violation, not every case.
+    private const int MaxPending = 256;
+
+    private readonly ConcurrentQueue<(bool IsServer, string Name, Http2Violation Violation, SocketName Peer, FrameHeader? Frame)> _pending = [];
+    private readonly Dictionary<(bool IsServer, string Name, Http2Violation Violation), ViolationReport> _reports = [];
+
+    /// <summary>Called by any loop.</summary>
+    public void Add(bool isServer, string name, Http2Violation violation, in SocketName peer, FrameHeader? frame)
+    {
+        if (_pending.Count < MaxPending)
+            _pending.Enqueue((isServer, name, violation, peer, frame));
+    }
+
+    /// <summary>Called by one thread at a time.</summary>
+    public ImmutableArray<ViolationReport> Read()
+    {
+        for (var i = 0; i < MaxPending && _pending.TryDequeue(out var entry); i++)
+        {
+            var (isServer, name, violation, peer, frame) = entry;
+            var count = _reports.GetValueOrDefault((isServer, name, violation))?.Count ?? 0;
+            _reports[(isServer, name, violation)] =
+                new ViolationReport(isServer, name, violation.Description, peer.ToEndPoint(), violation.Error, frame, count + 1);
+        }
+
+        return [.. _reports.Values];
+    }
+}

@@ -1,0 +1,120 @@
+using HaActors.Net.Proxy.Http2;
+using HaActors.Net.Tests.Proxy.Http;
+using HaActors.Net.Wire.Http2;
+
+namespace HaActors.Net.Tests.Proxy.Http2;
+
+/// <summary>The receive windows that the proxy offers to clients and servers.</summary>
+public sealed class FlowControlTests
+{
+    private const long RoundTrip = 40_000;
+    private const int Megabyte = 1024 * 1024;
+
+    private static readonly string Frame = new('x', 16_000);
+
+    [Fact]
+    public void Paused_downloads_leave_the_server_enough_window_for_other_responses()
+    {
+        const int Paused = 90;
+        using var plane = new HttpPlane(pool: Http2Call.Pool);
+        var paused = new FrameClient(plane.Connect(), (Http2Setting.InitialWindowSize, 0));
+        paused.Ask(1, isEnd: true);
+        var server = FrameClient.Of(plane.Accept());
+        for (var stream = 1; stream < 2 * Paused; stream += 2)
+        {
+            if (stream > 1)
+                paused.Ask(stream, isEnd: true);
+            Assert.StartsWith($"HEADERS {stream} ", server.Next());
+            server.SendHeaders(stream, isEnd: false, ":status=200");
+            for (var i = 0; i < 4; i++)
+                server.Say(stream, Frame);
+            server.Ping();
+        }
+
+        Assert.InRange(server.Windows[0] - (Paused * 4 * Frame.Length), Megabyte, int.MaxValue);
+    }
+
+    [Fact]
+    public void Upload_gets_a_larger_window_and_returns_it_to_the_budget()
+    {
+        using var plane = new HttpPlane();
+        // It never acknowledges SETTINGS, so it appears to be far away.
+        var client = new FrameClient(plane.Connect());
+        client.Ask(1, isEnd: false, "content-length=100000000");
+        var server = plane.Accept();
+        var sent = 0;
+        for (; sent < 100 * Frame.Length && plane.Plane.Http2Memory.Reserved == 0; sent += Frame.Length)
+        {
+            client.Say(1, Frame);
+            server.HearsBytes(Frame.Length);
+            client.Ping();
+        }
+
+        Assert.InRange(client.Windows[1] - sent, 2 * StreamMemory.Window, ReceiveWindow.MaxSize);
+        client.Reset(1, Http2Error.Cancel);
+        LoopbackPlane.Until(() => plane.Plane.Http2Memory.Reserved == 0, "the budget is returned");
+    }
+
+    [Fact]
+    public void Window_reaches_its_maximum_within_five_round_trips()
+    {
+        var transfer = new Transfer(new MemoryBudget(128 * Megabyte, 1));
+        transfer.Run(rounds: 5, RoundTrip);
+        Assert.Equal(ReceiveWindow.MaxSize, transfer.Size);
+    }
+
+    [Theory]
+    [InlineData(100 * RoundTrip, 0)]
+    [InlineData(RoundTrip, ReceiveWindow.MaxSize / 2)]
+    public void Window_shrinks_for_a_slow_sender_or_reader(long interval, int unread)
+    {
+        var budget = new MemoryBudget(128 * Megabyte, 1);
+        var transfer = new Transfer(budget);
+        transfer.Run(rounds: 5, RoundTrip);
+        transfer.Run(rounds: 20, interval, unread);
+        Assert.Equal((StreamMemory.Window, 0), (transfer.Size, budget.Reserved));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(16 * Megabyte)]
+    public void Windows_of_many_streams_share_the_budget(int limit)
+    {
+        var budget = new MemoryBudget(limit, 1);
+        var transfers = Enumerable.Range(0, 50).Select(_ => new Transfer(budget)).ToList();
+        for (var i = 0; i < 10; i++)
+            transfers.ForEach(transfer => transfer.Run(rounds: 2, RoundTrip));
+
+        Assert.Equal(transfers.Sum(transfer => transfer.Size - StreamMemory.Window), budget.Reserved);
+        Assert.InRange(budget.Reserved, limit / 2, limit);
+        Assert.All(transfers, transfer => Assert.InRange(transfer.Size - StreamMemory.Window, limit / 100, limit / 8));
+    }
+
+    /// <summary>A sender that uses all of its window in each round, in virtual time.</summary>
+    private sealed class Transfer
+    {
+        private ReceiveWindow _window;
+        private int _available = StreamMemory.Window;
+        private long _now;
+
+        public Transfer(MemoryBudget budget)
+        {
+            _window = new ReceiveWindow(budget);
+            _window.Begin(0);
+        }
+
+        public int Size => StreamMemory.Window + _window.Extra;
+
+        public void Run(int rounds, long interval, int unread = 0)
+        {
+            for (var round = 0; round < rounds; round++)
+            {
+                var count = _available;
+                _now += interval;
+                Assert.True(_window.TryReceive(count));
+                Assert.True(_window.Consume(count));
+                _available = _window.Update(_now, RoundTrip, unread, int.MaxValue);
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using HaActors.Net.Tests.Proxy.Http;
+using HaActors.Net.Wire.Http2;
+
+namespace HaActors.Net.Tests.Proxy.Http2;
+
+/// <summary>Header blocks that the proxy sends: their table size, their frames, and trailers.</summary>
+public sealed class HeaderFramingTests
+{
+    private const byte TableSizeZero = 0x20;
+
+    [Theory]
+    [InlineData(0u, true)]
+    [InlineData(1024u, true)]
+    [InlineData(4096u, false)]
+    public void Smaller_header_table_is_confirmed_by_the_next_block_only(uint size, bool isConfirmed)
+    {
+        using var call = new Http2Call();
+        foreach (var peer in new[] { call.Client, call.Server })
+        {
+            peer.Send(FrameType.Settings, 0, 0, FrameClient.Settings((Http2Setting.HeaderTableSize, size)));
+            peer.Ping();
+        }
+
+        call.Open(3);
+        call.Respond(3);
+        Assert.Equal((isConfirmed, isConfirmed), (call.Client.LastBlock[0] == TableSizeZero, call.Server.LastBlock[0] == TableSizeZero));
+        call.Respond(1);
+        Assert.NotEqual(TableSizeZero, call.Client.LastBlock[0]);
+    }
+
+    [Theory]
+    [InlineData(24_000)]
+    [InlineData(55_000)]
+    public void Long_heads_pass_in_continuation_frames(int length)
+    {
+        // Huffman coding does not shorten these characters.
+        var field = "x=" + string.Concat(Enumerable.Range(0, length).Select(i => "~{}|^<>"[i % 7]));
+        using var call = new Http2Call(bufferSize: 60_000);
+        call.Respond(1, field);
+        call.Client.Ask(3, isEnd: true, field);
+        call.Server.Hears($"HEADERS 3 end :method=GET :scheme=http :authority=a :path=/ {field} te=trailers");
+    }
+
+    [Theory]
+    [InlineData("content-length=2", "ok", 1)]
+    [InlineData("content-length=0", "", 1)]
+    [InlineData("content-length=2", "ok", 8000)]
+    [InlineData("x=1", "ok", 8000)]
+    public void Response_keeps_its_trailers(string field, string body, int messageLength)
+    {
+        using var call = new Http2Call(isEnd: true);
+        call.Respond(1, field);
+        if (body.Length > 0)
+        {
+            call.Server.Say(1, body);
+            call.Client.Hears($"DATA 1 {body}");
+        }
+
+        var message = $"grpc-message={new string('m', messageLength)}";
+        call.Server.SendHeaders(1, isEnd: true, "grpc-status=2", "set-cookie=a", message);
+        call.Client.Hears($"HEADERS 1 end grpc-status=2 {message}");
+        LoopbackPlane.Until(() => call.Plane.Plane.Held() == (0, 0), "all memory is returned");
+    }
+
+    [Fact]
+    public void Request_with_content_length_keeps_its_trailers()
+    {
+        using var call = new Http2Call();
+        call.Client.Ask(3, isEnd: false, "content-length=2");
+        call.Client.Say(3, "hi");
+        call.Client.SendHeaders(3, isEnd: true, "x-sum=1", "x-forwarded-for=10.0.0.1");
+        Assert.StartsWith("HEADERS 3 :method", call.Server.Next());
+        call.Server.Hears("DATA 3 hi", "HEADERS 3 end x-sum=1");
+    }
+
+    [Fact]
+    public void Response_that_is_reset_before_its_trailers_does_not_look_complete()
+    {
+        using var call = new Http2Call(isEnd: true);
+        call.Respond(1, "content-length=2");
+        call.Server.Say(1, "ok");
+        call.Client.Hears("DATA 1 ok");
+        call.Server.Reset(1, Http2Error.Internal);
+        call.Client.Hears("RST_STREAM 1 Internal");
+    }
+
+    [Fact]
+    public void Long_trailers_are_dropped_for_an_http1_client()
+    {
+        using var plane = new HttpPlane(pool: Http2Call.Pool);
+        var client = plane.Connect();
+        client.Say(HttpPlane.Get);
+        var server = FrameClient.Of(plane.Accept());
+        server.Next();
+        server.SendHeaders(1, isEnd: false, ":status=200");
+        server.SendHeaders(1, isEnd: true, $"x={new string('m', 8000)}");
+        client.Hears("HTTP/1.1 200 \r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n");
+    }
+}

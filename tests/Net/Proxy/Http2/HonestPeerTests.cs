@@ -1,0 +1,143 @@
+using HaActors.Net.Model;
+using HaActors.Net.Tests.Proxy.Http;
+using HaActors.Net.Wire.Http2;
+
+namespace HaActors.Net.Tests.Proxy.Http2;
+
+/// <summary>Busy or quiet peers that the flood limits and timeouts must leave alone.</summary>
+public sealed class HonestPeerTests
+{
+    // Twice the burst that a peer may send without other traffic.
+    private const int Many = 2000;
+
+    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
+
+    [Fact]
+    public void Peers_may_follow_every_message_with_a_ping()
+    {
+        using var call = new Http2Call();
+        call.Respond();
+        for (var i = 0; i < Many; i++)
+        {
+            call.Client.Say(1, "a");
+            call.Server.Hears("DATA 1 a");
+            call.Server.Ping();
+            call.Server.Say(1, "b");
+            call.Client.Hears("DATA 1 b");
+            call.Client.Ping();
+        }
+    }
+
+    [Fact]
+    public void Client_may_cancel_any_number_of_responses_and_half_of_its_requests()
+    {
+        using var call = new Http2Call();
+        for (var stream = 3; stream < 4 * Many; stream += 2)
+        {
+            call.Open(stream);
+            if (stream % 4 == 3)
+                call.Respond(stream);
+            else
+                call.Server.Ping();
+            call.Client.Reset(stream, Http2Error.Cancel);
+            call.Server.Hears($"RST_STREAM {stream} Cancel");
+        }
+
+        call.Respond();
+    }
+
+    [Fact]
+    public void Server_may_reset_any_number_of_streams()
+    {
+        using var call = new Http2Call();
+        for (var stream = 3; stream < 2 * Many; stream += 2)
+        {
+            call.Open(stream);
+            call.Respond(stream);
+            call.Server.Reset(stream, Http2Error.Internal);
+            call.Client.Hears($"RST_STREAM {stream} Internal");
+        }
+
+        call.Respond();
+    }
+
+    [Fact]
+    public void Frames_of_a_server_for_cancelled_streams_are_discarded()
+    {
+        using var call = new Http2Call();
+        for (var stream = 3; stream < 400; stream += 2)
+        {
+            call.Open(stream);
+            call.Server.Ping();
+            call.Client.Reset(stream, Http2Error.Cancel);
+            call.Server.Hears($"RST_STREAM {stream} Cancel");
+        }
+
+        for (var i = 0; i < Many; i++)
+            call.Server.Say(3 + (2 * (i % 100)), "late");
+        call.Server.Ping();
+        call.Respond();
+    }
+
+    [Fact]
+    public void Client_that_exceeds_the_stream_limit_before_it_knows_it_loses_only_those_streams()
+    {
+        using var call = new Http2Call();
+        for (var stream = 3; stream < 200; stream += 2)
+            call.Open(stream);
+        for (var stream = 201; stream < 2 * Many; stream += 2)
+        {
+            call.Client.Ask(stream, isEnd: false, Http2Call.Request);
+            call.Client.Say(stream, "body");
+            call.Client.Hears($"RST_STREAM {stream} RefusedStream");
+        }
+
+        call.Respond();
+    }
+
+    [Fact]
+    public void Oversized_head_fails_only_its_own_stream()
+    {
+        var oversized = $"x={new string('~', 40_000)}";
+        using var call = new Http2Call();
+        call.Open(3);
+        call.Server.SendHeaders(3, isEnd: true, ":status=200", oversized);
+        Assert.StartsWith("HEADERS 3 :status=502", call.Client.Next());
+        Assert.StartsWith("DATA 3 end", call.Client.Next());
+        call.Client.Hears("RST_STREAM 3 None");
+
+        call.Client.Ask(5, isEnd: true, oversized);
+        Assert.StartsWith("HEADERS 5 :status=431", call.Client.Next());
+        Assert.StartsWith("DATA 5 end", call.Client.Next());
+        call.Respond();
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task Quiet_grpc_call_outlasts_the_client_and_server_timeouts(bool isRequestComplete, bool hasResponseBegun)
+    {
+        using var call = new Http2Call(isRequestComplete, new TrafficTimeouts(LoopbackPlane.Patience, Short, Short) { Tunnel = TimeSpan.FromHours(1) });
+        if (hasResponseBegun)
+            call.Respond();
+        await Task.Delay(2 * Short);
+        if (!hasResponseBegun)
+            call.Respond();
+        call.Server.Say(1, "event");
+        call.Client.Hears("DATA 1 event");
+    }
+
+    [Theory]
+    [InlineData("text/event-stream", true)]
+    [InlineData("application/grpc-web+proto", true)]
+    [InlineData("text/html", false)]
+    public void Tunnel_timeout_ends_a_quiet_event_stream_and_no_other_response(string type, bool isTunnel)
+    {
+        var (server, tunnel) = isTunnel ? (TimeSpan.FromHours(1), Short * 5) : (Short * 5, TimeSpan.FromHours(1));
+        using var plane = new HttpPlane(timeouts: new TrafficTimeouts(LoopbackPlane.Patience, LoopbackPlane.Patience, server) { Tunnel = tunnel });
+        plane.Ask().Server.Say($"HTTP/1.1 200 OK\r\nContent-Type: {type}\r\nTransfer-Encoding: chunked\r\n\r\n");
+        Assert.Contains(" sD-- ", plane.Line());
+    }
+}
