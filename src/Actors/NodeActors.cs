@@ -4,8 +4,10 @@ using HaActors.Actors.Events;
 using HaActors.Actors.Guardian;
 using HaActors.Actors.Health;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Replication;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Vip;
+using HaActors.Net.Model;
 
 namespace HaActors.Actors;
 
@@ -18,7 +20,10 @@ internal static class NodeActors
     /// <summary>The children, in the order in which they start and receive a message.</summary>
     public static IEnumerable<ChildSpec> Children(SettingsInForce active, NodeServices services, NodeTimings timings)
     {
-        yield return new ChildSpec("events", Lifetime.Node, settings => EventLogActor.Props(settings.Node.Name, services.Time, services.News))
+        ReplicationContext Replication(ServiceSettings settings) =>
+            new(settings.Node.Name, settings.Replication, services.Problems, services.Time);
+
+        yield return new ChildSpec("events", Lifetime.Node, settings => EventLogActor.Props(Replication(settings), services.News))
             .Answers<IEventQuery>()
             .Receives<ClusterPicture>()
             .Receives<GossipMessages.PlanMade>()
@@ -36,6 +41,7 @@ internal static class NodeActors
         yield return new ChildSpec("traffic", Lifetime.Topology, settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
             .Critical()
             .Answers<ISessionQuery>()
+            .Receives<ClusterPicture>()
             .Receives<HealthMessages.ServerChecked>()
             .Receives<HealthMessages.AgentSaid>()
             .Receives<OverrideTable>()
@@ -101,21 +107,29 @@ internal static class NodeActors
         yield return new ChildSpec(
                 "traffic-totals",
                 Lifetime.Revision,
-                settings => TrafficTotalsActor.Props(settings, services.Sessions, services.DataPlane, services.Began, services.Time, timings))
+                settings => TrafficTotalsActor.Props(Replication(settings), services.Sessions, services.Began, timings.ReportInterval))
             .Receives<ClusterPicture>()
             .Receives<TrafficMessages.BackendTraffic>()
             .Receives<TrafficMessages.AllCountersRead>();
 
-        yield return new ChildSpec("stick-gossip", Lifetime.Revision, settings => StickGossipActor.Props(services, timings.Sparing(settings)))
+        yield return new ChildSpec(
+                "stick-gossip",
+                Lifetime.Revision,
+                settings => StickTableActor.Props(Replication(settings), services.DataPlane, timings.Sparing(settings).StickInterval))
             .Answers<IStickQuery>()
             .Receives<ClusterPicture>();
 
         yield return new ChildSpec(
-                "limits", Lifetime.Revision, settings => LimitActor.Props(settings.Node.Name, services, timings.Sparing(settings)))
+                "limits",
+                Lifetime.Revision,
+                settings => LimitActor.Props(Replication(settings), services.DataPlane.Guard, timings.Sparing(settings).LimitInterval))
             .Answers<ILimitQuery>()
             .Receives<ClusterPicture>();
 
-        yield return new ChildSpec("bans", Lifetime.Revision, settings => BanActor.Props(settings, services, timings))
+        yield return new ChildSpec(
+                "bans",
+                Lifetime.Revision,
+                settings => BanActor.Props(Replication(settings), services.Bans, services.DataPlane.Guard.Bans, services.BanStore))
             .Answers<IBanQuery>()
             .Receives<ClusterPicture>()
             .Receives<TrafficMessages.BanClient>();

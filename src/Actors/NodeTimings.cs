@@ -32,10 +32,7 @@ public sealed record NodeTimings
     /// <summary>How long entries of stick tables are collected before they are told to the other nodes.</summary>
     public TimeSpan StickInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long a peer may take for one piece of its stick tables before it is asked again.</summary>
-    public TimeSpan StickAskLimit { get; init; } = TimeSpan.FromSeconds(3);
-
-    /// <summary>How often it is asked who is over a limit, and how long bans are collected before they are told to the other nodes.</summary>
+    /// <summary>How often limits are polled for changed counts and for clients that exceed them.</summary>
     public TimeSpan LimitInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>How often the traffic counters are read.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Replication;
 using HaActors.Actors.Tests.Cluster;
 using HaActors.Net.Health.Schedule;
 using HaActors.Tests.Fakes;
@@ -50,6 +51,8 @@ public abstract class ActorTest : IAsyncLifetime
     protected FakeNames Names { get; } = new();
 
     protected NodeServices Services { get; }
+
+    protected ReplicationContext Replication => new("h1", new(), Services.Problems, Services.Time);
 
     protected static NodeTimings Timings { get; } = new()
     {

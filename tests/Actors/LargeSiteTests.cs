@@ -55,7 +55,7 @@ public sealed class LargeSiteTests : ActorTest
     [Fact]
     public void Reports_of_traffic_leave_out_servers_that_have_carried_nothing()
     {
-        var gossip = Start(TrafficTotalsActor.Props(Samples.Settings("h1", []), new SessionBook(), DataPlane, 1, TimeProvider.System, Timings));
+        var gossip = Start(TrafficTotalsActor.Props(Replication, new SessionBook(), 1, Timings.ReportInterval));
 
         gossip.Tell(new TrafficMessages.BackendTraffic("app", [new("s1", 0, 0), new("s2", 0, 5)]));
 

@@ -157,7 +157,6 @@ public sealed class OperatorTests
         var other = LimitSource.Of([192, 0, 2, 2], limit.Key);
         foreach (var table in tables.Values)
             table.Count(other, Environment.TickCount64, 5);
-        await TestCluster.UntilAsync(() => tables.Values.All(table => table.IsNear(other, Environment.TickCount64)), "limits know of three nodes");
 
         foreach (var table in tables.Values)
         {

@@ -98,6 +98,7 @@ public sealed class TestNode
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
           cluster {
             roles = ["ha-node-{{name}}"]
+            app-version = "{{NodeView.ProtocolVersion}}"
             downing-provider-class = "HaActors.Actors.Cluster.Downing, HaActors.Actors"
             split-brain-resolver { active-strategy = keep-majority, stable-after = 1s }
             failure-detector { heartbeat-interval = 200ms, acceptable-heartbeat-pause = 2s }

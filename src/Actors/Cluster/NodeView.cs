@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Util;
 using HaActors.Actors.Messages;
 
 namespace HaActors.Actors.Cluster;
@@ -14,6 +15,11 @@ public sealed record NodeView(
 {
     /// <summary>Prefix of the member role that carries the node's name, as in <c>ha-node-h1</c>.</summary>
     public const string RolePrefix = "ha-node-";
+
+    /// <summary>The version of the cluster protocol, announced as <c>akka.cluster.app-version</c>. Release 0.1 announces 0.1.0.</summary>
+    public const string ProtocolVersion = "0.2.0";
+
+    private static readonly AppVersion FirstReplicatingVersion = AppVersion.Create("0.2.0");
 
     /// <summary>Whether this node is the one that plans.</summary>
     public bool IsLeader => Leader is not null && Leader.Equals(Self);
@@ -64,6 +70,9 @@ public sealed record NodeView(
                         member.Address,
                         member.Status,
                         !unreachable.Contains(member.UniqueAddress))
+                    {
+                        IsLegacy = member.AppVersion.CompareTo(FirstReplicatingVersion) < 0,
+                    }
                     group node by node.Name into incarnations
                     select incarnations.OrderByDescending(node => node.Reachable).ThenByDescending(node => node.IsUp).First();
         return new NodeView(
@@ -76,6 +85,9 @@ public sealed record NodeView(
 /// <param name="Reachable">Whether the failure detectors of this side of the cluster hear it.</param>
 public sealed record NodeMember(string Name, long Incarnation, Address Address, MemberStatus Status, bool Reachable)
 {
+    /// <summary>True if the member runs release 0.1, which has a separate protocol for each table.</summary>
+    public bool IsLegacy { get; init; }
+
     /// <summary>"HOST:PORT" of its cluster port.</summary>
     public string Endpoint => $"{Address.Host}:{Address.Port}";
 

@@ -2,28 +2,34 @@ using HaActors.Actors.Messages;
 
 namespace HaActors.Actors.Events;
 
-/// <summary>The newest events of the whole cluster as far as this node heard of them, each once. Belongs to the event log.</summary>
+/// <summary>
+/// The newest events of the cluster, each once. Eviction is by the time of the event, not of its arrival, so a peer's full copy cannot
+/// push out newer events.
+/// </summary>
 internal sealed class EventBuffer(int capacity)
 {
-    private readonly Queue<(long Number, EventMessages.NodeEvent Event)> _events = new();
-    private readonly HashSet<(string, long, long)> _known = [];
+    private readonly Dictionary<Key, (long Number, EventMessages.NodeEvent Event)> _events = [];
+    private readonly PriorityQueue<Key, (long UnixMs, long Sequence)> _byAge = new();
 
-    /// <summary>Number of the event that came last, from 1; 0: none has.</summary>
+    /// <summary>Number of the event that arrived last, from 1; 0 if there is none.</summary>
     public long Last { get; private set; }
 
-    public void Add(EventMessages.NodeEvent happened)
+    /// <param name="nowUnixMs">An event with a later time ages from now, so that a peer's wrong clock cannot fill the buffer for good.</param>
+    public void Add(EventMessages.NodeEvent happened, long nowUnixMs)
     {
-        if (!_known.Add(KeyOf(happened)))
+        var key = new Key(happened.Node, happened.Incarnation, happened.Sequence);
+        if (_events.ContainsKey(key))
             return;
 
-        _events.Enqueue((++Last, happened));
+        _events[key] = (++Last, happened);
+        _byAge.Enqueue(key, (Math.Min(happened.UnixMs, nowUnixMs), happened.Sequence));
         if (_events.Count > capacity)
-            _known.Remove(KeyOf(_events.Dequeue().Event));
+            _events.Remove(_byAge.Dequeue());
     }
 
-    /// <summary>The newest of those that fit, oldest first by the clocks of their nodes.</summary>
+    /// <summary>The newest matching events, oldest first by the clocks of their nodes.</summary>
     /// <param name="after">Only events with a higher number.</param>
-    public IEnumerable<EventMessages.NodeEvent> Newest(int count, long after, Func<EventMessages.NodeEvent, bool> fits) => _events
+    public IEnumerable<EventMessages.NodeEvent> Newest(int count, long after, Func<EventMessages.NodeEvent, bool> fits) => _events.Values
         .Where(entry => entry.Number > after && fits(entry.Event))
         .Select(entry => entry.Event)
         .OrderBy(happened => happened.UnixMs)
@@ -31,6 +37,5 @@ internal sealed class EventBuffer(int capacity)
         .ThenBy(happened => happened.Sequence)
         .TakeLast(count);
 
-    private static (string Node, long Incarnation, long Sequence) KeyOf(EventMessages.NodeEvent happened) =>
-        (happened.Node, happened.Incarnation, happened.Sequence);
+    private readonly record struct Key(string Node, long Incarnation, long Sequence);
 }

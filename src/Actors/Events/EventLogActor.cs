@@ -1,7 +1,7 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Replication;
 using HaActors.Net.Link;
 using HaActors.Net.Tracking;
 
@@ -11,19 +11,9 @@ namespace HaActors.Actors.Events;
 /// Remembers what happened: on this node from what the guardian feeds it, on the others from what their event logs tell. Created
 /// by the guardian, one per node; its peers are the actors of the same path on the other members. Nothing else depends on it.
 /// </summary>
-public sealed class EventLogActor : ReceiveActor, IWithTimers
+public sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEvent>
 {
-    // About a day of a calm cluster, and some 500 kB.
-    private const int Capacity = 2000;
-
-    // Told to a node that has just joined.
-    private const int ToldToNewcomers = 100;
-
-    // A message stays far below remoting's frame limit of 128 kB.
-    private const int LargestBatch = 200;
     private const int LongestText = 300;
-
-    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
 
@@ -33,8 +23,7 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
     private readonly SystemNews _news;
     private Action<SystemNews.Loss>? _listener;
     private readonly long _incarnation;
-    private readonly EventBuffer _buffer = new(Capacity);
-    private readonly List<EventMessages.NodeEvent> _untold = [];
+    private readonly EventBuffer _buffer;
     private readonly Dictionary<string, VipMessages.VipStateChanged> _vips = [];
     private readonly Dictionary<string, HealthMessages.BackendChanged> _backends = [];
     private readonly Dictionary<string, TrackState> _tracks = [];
@@ -42,11 +31,12 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
     private Plan _plan = Plan.None;
     private long _sequence;
 
-    public EventLogActor(string node, TimeProvider time, SystemNews news)
+    public EventLogActor(ReplicationContext context, SystemNews news)
+        : base("events", context)
     {
-        _news = news;
+        (_news, _buffer) = (news, new EventBuffer(context.Settings.MaxEvents));
         // The clock of the process: a log that starts anew within an incarnation must not repeat numbers.
-        (_node, _time, _sequence) = (node, time, time.GetTimestamp());
+        (_node, _time, _sequence) = (context.Node, context.Time, context.Time.GetTimestamp());
         _incarnation = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress.Uid;
 
         Receive<VipMessages.VipStateChanged>(VipChanged);
@@ -60,18 +50,12 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.FrontendRemarked>(said => Happened([new EventRules.Change("frontend", said.Frontend, said.Text)]));
         Receive<ReleaseHeld>(_ => Happened([]));
         Receive<GossipMessages.PlanMade>(made => PlanMade(made.Plan));
-        Receive<ClusterPicture>(PictureChanged);
-        Receive<EventMessages.EventBatch>(batch => Learn(batch.Events));
         Receive<EventMessages.GetEvents>(Answer);
-        Receive<TellPeers>(_ => Tell());
-        Receive<ClusterMessages.Unreadable>(_ => { });
     }
 
-    public ITimerScheduler Timers { get; set; } = null!;
-
     /// <param name="news">Null: nobody tells any.</param>
-    public static Props Props(string node, TimeProvider time, SystemNews? news = null) =>
-        Akka.Actor.Props.Create(() => new EventLogActor(node, time, news ?? new SystemNews()));
+    public static Props Props(ReplicationContext context, SystemNews? news = null) =>
+        Akka.Actor.Props.Create(() => new EventLogActor(context, news ?? new SystemNews()));
 
     protected override void PreStart()
     {
@@ -81,6 +65,31 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
     }
 
     protected override void PostStop() => _news.Lost -= _listener;
+
+    protected override IEnumerable<EventMessages.NodeEvent> ReadAll() => [.. _buffer.Newest(int.MaxValue, 0, _ => true)];
+
+    protected override bool IsValid(EventMessages.NodeEvent entry) =>
+        entry.UnixMs >= 0 && entry.UnixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    protected override void Merge(IReadOnlyList<EventMessages.NodeEvent> entries)
+    {
+        var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        foreach (var happened in entries)
+            _buffer.Add(happened, now);
+    }
+
+    protected override void OnPicture(ClusterPicture picture)
+    {
+        // After a reload the cluster's state is read anew, and until then a picture has no members.
+        if (_picture is not null && picture.View.Nodes.IsEmpty)
+            return;
+
+        if (_picture is { } before && picture.View.IsLeader)
+            Happened(EventRules.Of(before.View, picture.View));
+
+        // A plan made here comes before the picture that has it.
+        (_picture, _plan) = (picture, picture.Plan.Supersedes(_plan) ? picture.Plan : _plan);
+    }
 
     private void VipChanged(VipMessages.VipStateChanged changed)
     {
@@ -110,64 +119,20 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
         _plan = plan;
     }
 
-    private void PictureChanged(ClusterPicture picture)
-    {
-        // After a reload the cluster's state is read anew, and until then a picture has no members.
-        if (_picture is not null && picture.View.Nodes.IsEmpty)
-            return;
-
-        var known = _picture?.View.Nodes;
-        if (_picture is { } before && picture.View.IsLeader)
-            Happened(EventRules.Of(before.View, picture.View));
-
-        // A plan made here comes before the picture that has it.
-        (_picture, _plan) = (picture, picture.Plan.Supersedes(_plan) ? picture.Plan : _plan);
-        foreach (var node in picture.View.Nodes.Values.Where(node => node.IsUp && !node.Address.Equals(picture.View.Self)))
-        {
-            if (known is null || !known.TryGetValue(node.Name, out var was) || !was.IsUp || was.Incarnation != node.Incarnation)
-                Send([node.Address], [.. _buffer.Newest(ToldToNewcomers, 0, happened => happened.Node == _node)]);
-        }
-    }
-
     private void Happened(IEnumerable<EventRules.Change> changes)
     {
+        var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        var events = new List<EventMessages.NodeEvent>();
         foreach (var change in _limiter.Filter(changes, _time.GetElapsedTime(0)))
         {
             var text = change.Text.Length > LongestText ? change.Text[..LongestText] : change.Text;
-            var happened = new EventMessages.NodeEvent(
-                _node, _incarnation, ++_sequence, _time.GetUtcNow().ToUnixTimeMilliseconds(), change.Kind, change.Subject, text, change.GapMs);
-            _buffer.Add(happened);
-            _untold.Add(happened);
+            events.Add(new EventMessages.NodeEvent(_node, _incarnation, ++_sequence, now, change.Kind, change.Subject, text, change.GapMs));
         }
 
+        Merge(events);
+        Publish(events);
         if (_limiter.IsHolding && !Timers.IsTimerActive(nameof(ReleaseHeld)))
             Timers.StartSingleTimer(nameof(ReleaseHeld), ReleaseHeld.Instance, ReleaseInterval);
-        if (_untold.Count > 0 && !Timers.IsTimerActive(nameof(TellPeers)))
-            Timers.StartSingleTimer(nameof(TellPeers), TellPeers.Instance, BatchDelay);
-    }
-
-    private void Tell()
-    {
-        if (_picture is { } picture)
-            Send(picture.View.Nodes.Values.Select(node => node.Address).Where(address => !address.Equals(picture.View.Self)), _untold);
-
-        _untold.Clear();
-    }
-
-    private void Send(IEnumerable<Address> peers, IReadOnlyCollection<EventMessages.NodeEvent> events)
-    {
-        EventMessages.EventBatch[] batches = [.. events.Chunk(LargestBatch).Select(chunk => new EventMessages.EventBatch([.. chunk]))];
-        foreach (var peer in peers)
-        {
-            foreach (var batch in batches)
-                Context.OnNode(peer).Tell(batch);
-        }
-    }
-
-    private void Learn(ImmutableArray<EventMessages.NodeEvent> events)
-    {
-        foreach (var happened in events)
-            _buffer.Add(happened);
     }
 
     private void Answer(EventMessages.GetEvents query) => Sender.Tell(new EventMessages.EventTable(
@@ -191,10 +156,5 @@ public sealed class EventLogActor : ReceiveActor, IWithTimers
     private sealed class ReleaseHeld : INodeMessage
     {
         public static readonly ReleaseHeld Instance = new();
-    }
-
-    private sealed class TellPeers : INodeMessage
-    {
-        public static readonly TellPeers Instance = new();
     }
 }

@@ -4,7 +4,6 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Handover;
-using HaActors.Net.Proxy;
 using HaActors.Net.Wire;
 
 namespace HaActors.Actors.Messages;
@@ -156,10 +155,7 @@ public static class ClusterMessages
     /// <summary>What operators said of servers and frontends; receivers keep what is newer than theirs.</summary>
     public sealed record Overrides(ImmutableArray<TrafficOverride> Entries) : IClusterMessage;
 
-    /// <summary>What clients near a limit have done on one node within the last period, in place of what it said before.</summary>
-    public sealed record LimitCounts(string Node, ImmutableArray<SourceCount> Counts) : IClusterMessage;
-
-    /// <summary>Who is banned, or no longer; receivers keep what is later than theirs.</summary>
+    /// <summary>Bans, in the protocol of release 0.1. See <see cref="Replication.LegacyProtocol"/>.</summary>
     public sealed record Bans(ImmutableArray<Ban> Entries) : IClusterMessage
     {
         /// <summary>Comes back in <see cref="BansTaken"/>.</summary>
@@ -169,7 +165,7 @@ public static class ClusterMessages
     /// <summary>Answer to <see cref="Bans"/>.</summary>
     public sealed record BansTaken(long Number) : IClusterMessage;
 
-    /// <summary>What the sessions of one node noted in the stick table of a backend; receivers keep what is later than theirs.</summary>
+    /// <summary>Stick entries, in the protocol of release 0.1. See <see cref="Replication.LegacyProtocol"/>.</summary>
     /// <param name="Servers">Named once, because entries are many.</param>
     public sealed record StickBatch(string Backend, ImmutableArray<string> Servers, ImmutableArray<StickBinding> Entries) : IClusterMessage
     {
@@ -201,7 +197,7 @@ public static class ClusterMessages
     /// <param name="Backend">Empty: the entries are the node's frontends, as with <see cref="Overrides"/>.</param>
     /// <param name="Servers">One that is missing has carried nothing.</param>
     public sealed record TrafficReport(
-        string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerSessions> Servers) : IClusterMessage
+        string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerSessions> Servers)
     {
         /// <inheritdoc cref="HealthReport.Piece"/>
         public Piece Piece { get; init; }

@@ -32,7 +32,7 @@ public static class EventMessages
     /// <summary>Another program has taken away what this node had set in the system.</summary>
     public sealed record TakenAway(string Subject, string Text) : INodeMessage;
 
-    /// <summary>Events of one node, told to its peers. What is lost on the way stays lost: this is for operators only.</summary>
+    /// <summary>Events, in the protocol of release 0.1. See <see cref="Replication.LegacyProtocol"/>.</summary>
     public sealed record EventBatch(ImmutableArray<NodeEvent> Events) : IClusterMessage;
 
     /// <summary>Asks for <see cref="EventTable"/>.</summary>

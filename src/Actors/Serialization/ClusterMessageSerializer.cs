@@ -8,6 +8,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Serialization;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Replication;
 
 namespace HaActors.Actors.Serialization;
 
@@ -42,7 +43,6 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string DrainNode = "DN1";
     private const string EventBatch = "EB1";
     private const string Overrides = "TO1";
-    private const string TrafficReport = "TR1";
     private const string AskCluster = "AC1";
     private const string ClusterHere = "CH1";
     private const string OfferVip = "OV1";
@@ -53,7 +53,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string KeepingEnded = "KE1";
     private const string Bans = "BA1";
     private const string BansTaken = "BT1";
-    private const string LimitCounts = "LC1";
+    private const string TablePage = "RP1";
+    private const string TableAck = "RA1";
     private const string StickBatch = "SB1";
     private const string AskStick = "SA1";
     private const string StickPiece = "SP1";
@@ -79,7 +80,6 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         ClusterMessages.DrainNode => DrainNode,
         EventMessages.EventBatch => EventBatch,
         ClusterMessages.Overrides => Overrides,
-        ClusterMessages.TrafficReport => TrafficReport,
         ClusterMessages.AskCluster => AskCluster,
         ClusterMessages.ClusterHere => ClusterHere,
         HandoverMessages.OfferVip => OfferVip,
@@ -90,7 +90,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         HandoverMessages.KeepingEnded => KeepingEnded,
         ClusterMessages.Bans => Bans,
         ClusterMessages.BansTaken => BansTaken,
-        ClusterMessages.LimitCounts => LimitCounts,
+        ReplicationMessages.Page => TablePage,
+        ReplicationMessages.Ack => TableAck,
         ClusterMessages.StickBatch => StickBatch,
         ClusterMessages.AskStick => AskStick,
         ClusterMessages.StickPiece => StickPiece,
@@ -106,13 +107,13 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         EventMessages.EventBatch batch => JsonSerializer.SerializeToUtf8Bytes(batch, WireJson.Default.EventBatch),
         ClusterMessages.DrainNode drain => JsonSerializer.SerializeToUtf8Bytes(drain, WireJson.Default.DrainNode),
         ClusterMessages.Overrides said => JsonSerializer.SerializeToUtf8Bytes(said, WireJson.Default.Overrides),
-        ClusterMessages.LimitCounts counts => JsonSerializer.SerializeToUtf8Bytes(counts, WireJson.Default.LimitCounts),
+        ReplicationMessages.Page page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.Page),
+        ReplicationMessages.Ack ack => JsonSerializer.SerializeToUtf8Bytes(ack, WireJson.Default.Ack),
         ClusterMessages.BansTaken taken => JsonSerializer.SerializeToUtf8Bytes(taken, WireJson.Default.BansTaken),
         ClusterMessages.Bans bans => JsonSerializer.SerializeToUtf8Bytes(bans, WireJson.Default.Bans),
         ClusterMessages.StickBatch batch => JsonSerializer.SerializeToUtf8Bytes(batch, WireJson.Default.StickBatch),
         ClusterMessages.AskStick ask => JsonSerializer.SerializeToUtf8Bytes(ask, WireJson.Default.AskStick),
         ClusterMessages.StickPiece piece => JsonSerializer.SerializeToUtf8Bytes(piece, WireJson.Default.StickPiece),
-        ClusterMessages.TrafficReport report => JsonSerializer.SerializeToUtf8Bytes(report, WireJson.Default.TrafficReport),
         ClusterMessages.AskCluster asker => JsonSerializer.SerializeToUtf8Bytes(asker, WireJson.Default.AskCluster),
         ClusterMessages.ClusterHere here => JsonSerializer.SerializeToUtf8Bytes(here, WireJson.Default.ClusterHere),
         HandoverMessages.OfferVip offer => JsonSerializer.SerializeToUtf8Bytes(offer, WireJson.Default.OfferVip),
@@ -143,13 +144,15 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             EventBatch => Read(bytes, manifest, WireJson.Default.EventBatch, batch => HasNoHoles(batch.Events) && batch.Events.All(happened => IsInTime(happened.UnixMs))),
             DrainNode => Read(bytes, manifest, WireJson.Default.DrainNode, _ => true),
             Overrides => Read(bytes, manifest, WireJson.Default.Overrides, said => HasNoHoles(said.Entries) && said.Entries.All(entry => entry.IsWhole)),
-            LimitCounts => Read(bytes, manifest, WireJson.Default.LimitCounts, said => HasNoHoles(said.Counts) && said.Counts.All(count => count.Count >= 0)),
+            TablePage => Read(bytes, manifest, WireJson.Default.Page, _ => true),
+            TableAck => Read(bytes, manifest, WireJson.Default.Ack, _ => true),
+            // Limit counts and traffic reports of release 0.1 are expected during an upgrade, and ignored without a warning.
+            "LC1" or "TR1" => new ClusterMessages.Unreadable(manifest),
             BansTaken => Read(bytes, manifest, WireJson.Default.BansTaken, _ => true),
             Bans => Read(bytes, manifest, WireJson.Default.Bans, said => HasNoHoles(said.Entries) && said.Entries.All(ban => ban.IsWhole)),
             StickBatch => Read(bytes, manifest, WireJson.Default.StickBatch, batch => HasNoHoles(batch.Servers) && HasNoHoles(batch.Entries) && batch.IsWhole),
             AskStick => Read(bytes, manifest, WireJson.Default.AskStick, ask => ask.Place >= 0),
             StickPiece => Read(bytes, manifest, WireJson.Default.StickPiece, piece => HasNoHoles(piece.Batches) && piece.IsWhole),
-            TrafficReport => Read(bytes, manifest, WireJson.Default.TrafficReport, report => HasNoHoles(report.Servers) && report.Piece.IsWhole),
             AskCluster => Read(bytes, manifest, WireJson.Default.AskCluster, _ => true),
             ClusterHere => Read(bytes, manifest, WireJson.Default.ClusterHere, here => HasNoHoles(here.Members)),
             OfferVip => Read(bytes, manifest, WireJson.Default.OfferVip, _ => true),
@@ -229,11 +232,11 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
 [JsonSerializable(typeof(ClusterMessages.Overrides))]
 [JsonSerializable(typeof(ClusterMessages.Bans))]
 [JsonSerializable(typeof(ClusterMessages.BansTaken))]
-[JsonSerializable(typeof(ClusterMessages.LimitCounts))]
+[JsonSerializable(typeof(ReplicationMessages.Page))]
+[JsonSerializable(typeof(ReplicationMessages.Ack))]
 [JsonSerializable(typeof(ClusterMessages.StickBatch))]
 [JsonSerializable(typeof(ClusterMessages.AskStick))]
 [JsonSerializable(typeof(ClusterMessages.StickPiece))]
-[JsonSerializable(typeof(ClusterMessages.TrafficReport))]
 [JsonSerializable(typeof(ClusterMessages.AskCluster))]
 [JsonSerializable(typeof(ClusterMessages.ClusterHere))]
 [JsonSerializable(typeof(HandoverMessages.OfferVip))]

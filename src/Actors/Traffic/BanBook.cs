@@ -8,10 +8,12 @@ namespace HaActors.Actors.Traffic;
 /// </summary>
 public sealed class BanBook
 {
-    /// <summary>Networks at a time: some 50 MB.</summary>
-    public const int Most = 200_000;
-
     private readonly Dictionary<IPNetwork, Ban> _bans = [];
+
+    /// <summary>Max networks. Lowering it removes none.</summary>
+    public int Capacity { get; set; } = int.MaxValue;
+
+    public bool IsFull => _bans.Count >= Capacity;
 
     /// <summary>In force or lifted, in no particular order.</summary>
     public IReadOnlyCollection<Ban> All => _bans.Values;
@@ -31,7 +33,7 @@ public sealed class BanBook
     {
         var network = ban.Parsed!.Value;
         var known = Of(network);
-        if (ban.KeptUnixMs <= now.ToUnixTimeMilliseconds() || (known is null && _bans.Count >= Most))
+        if (ban.KeptUnixMs <= now.ToUnixTimeMilliseconds() || (known is null && IsFull))
             return false;
 
         if (known is not null && !IsLater(ban, known))

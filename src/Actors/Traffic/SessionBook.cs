@@ -22,12 +22,12 @@ public sealed class SessionBook
     public ImmutableDictionary<(string Node, string Backend, string Server), ImmutableArray<long>> CountsBefore { get; private set; } =
         ImmutableDictionary<(string Node, string Backend, string Server), ImmutableArray<long>>.Empty;
 
-    /// <summary>Takes in a report if it is newer than the one at hand.</summary>
+    /// <summary>Takes in a report unless it is older than the one at hand. The same report again undoes <see cref="Close"/>.</summary>
     public void Take(ClusterMessages.TrafficReport report)
     {
         var key = (report.Node, report.Backend, report.Piece.Number);
         var known = _reports.GetValueOrDefault(key);
-        if (known is not null && known.Incarnation == report.Incarnation && known.Version >= report.Version)
+        if (known is not null && known.Incarnation == report.Incarnation && known.Version > report.Version)
             return;
 
         Replace(known, report);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -41,6 +42,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private int _drainPending;
     private long _killed;
     private int _readings;
+    private bool? _isStopping;
 
     public TrafficSupervisor(ServiceSettings settings, TrafficServices services, NodeTimings timings)
     {
@@ -62,6 +64,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.StopAccepting>(StopAccepting);
         Receive<TrafficMessages.DrainSessions>(Drain);
         Receive<TrafficMessages.SessionsDrained>(Drained);
+        Receive<ClusterPicture>(picture => SetStopping(picture.IsWithdrawn(_settings.Node.Name)));
         Receive<ReadCounters>(_ => Read());
         Receive<AdminMessages.GetSessions>(List);
         Receive<AdminMessages.KillSessions>(Kill);
@@ -198,6 +201,13 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         if (_results.Count == _settings.Frontends.Length)
             Context.Parent.Tell(new TrafficMessages.ListenersReady([.. _results.Values.OfType<string>()]));
+    }
+
+    private void SetStopping(bool isStopping)
+    {
+        if (isStopping != _isStopping)
+            _services.DataPlane.SetStopping(isStopping);
+        _isStopping = isStopping;
     }
 
     private void StopAccepting(TrafficMessages.StopAccepting stop)

@@ -49,6 +49,7 @@ internal static class AkkaConfigBuilder
                 leader-actions-interval = 250ms
                 unreachable-nodes-reaper-interval = 500ms
                 roles = [{{HoconText.Quote(NodeView.RolePrefix + node.Name)}}]
+                app-version = {{HoconText.Quote(NodeView.ProtocolVersion)}}
                 log-info = off
                 # Silence for one interval and acceptable-pause, not more: Akka's default adds a margin that uneven heartbeats after a start stretch by seconds.
                 failure-detector {

@@ -9,7 +9,10 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
 {
     // What a running node is built upon: its identity, its cluster, its listeners for operators.
     private static readonly string[] FixedAtStart =
-        ["ha.node.name", "ha.node.interface", "ha.node.address", "ha.node.bufsize", "ha.node.http2-memory-mb", "ha.cluster", "ha.admin", "ha.log", "akka"];
+    [
+        "ha.node.name", "ha.node.interface", "ha.node.address", "ha.node.bufsize", "ha.node.http2-memory-mb", "ha.cluster", "ha.admin", "ha.log",
+        "ha.replication.max-events", "ha.replication.max-backlog-mb", "akka",
+    ];
 
     private const string Backends = "ha.backends.";
 

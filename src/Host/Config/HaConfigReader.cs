@@ -55,6 +55,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Placement = PlacementReader.Read(ha.Sub("placement")),
             Tracks = TrackReader.Read(ha),
             Clients = NetworkListReader.Read(ha.Sub("clients")),
+            Replication = ReplicationReader.Read(ha.Sub("replication")),
         };
         var log = LogReader.Read(ha.Sub("log"));
         var settings = new HostSettings(

@@ -9,7 +9,7 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// <summary>Most limits of a frontend: a session has a bit for each.</summary>
     public const int MostOfFrontend = 32;
 
-    /// <summary>Sources that are counted at a time, 64-10000000; beyond them, those that did least are forgotten. 24 bytes each.</summary>
+    /// <summary>Sources that are counted at a time, 64-10000000; beyond them, those that did least are forgotten. 70 bytes each.</summary>
     public int Size { get; init; } = 65536;
 
     /// <summary>Connections or requests that it is about; null: all.</summary>

@@ -32,6 +32,9 @@ public sealed record ServiceSettings(
     /// <summary>Whose clients are turned away always, or never.</summary>
     public ClientLists Clients { get; init; } = ClientLists.None;
 
+    /// <summary>Bounds on the tables that nodes share.</summary>
+    public ReplicationSettings Replication { get; init; } = new();
+
     /// <summary>What VIPs may depend on beside their interface.</summary>
     public ImmutableArray<TrackSettings> Tracks { get; init; } = [];
 }

@@ -51,7 +51,7 @@ public sealed class CertificateTests : ActorTest
     [Fact]
     public void Warning_is_an_event_of_its_subject()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
         log.Tell(new EventMessages.Warned("www", "the certificate soon.pem ends"));
         log.Tell(new EventMessages.GetEvents(100, "www", 0));
 

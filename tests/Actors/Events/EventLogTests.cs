@@ -14,7 +14,7 @@ public sealed class EventLogTests : ActorTest
     [Fact]
     public void Reign_of_a_node_is_told_with_cause_and_gap()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
 
         log.Tell(Vip(VipState.Backup, "startup"));
         log.Tell(Vip(VipState.Master, "masterNoResponse") with { GapMs = 152.5, Timing = "detected in 151.5 ms, decided in 0.2, announced in 0.8 ms" });
@@ -30,7 +30,7 @@ public sealed class EventLogTests : ActorTest
     [Fact]
     public void Mark_down_is_told_with_the_check_that_failed()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
 
         foreach (var state in new[] { HealthState.Starting, HealthState.Up, HealthState.GoingDown, HealthState.Down, HealthState.Down })
         {
@@ -45,7 +45,7 @@ public sealed class EventLogTests : ActorTest
     [Fact]
     public void Failure_of_a_program_is_told()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
 
         log.Tell(new EventMessages.NotifyFailed("app/s1", "notify-up failed: PROCERR exit code 1"));
 
@@ -55,7 +55,7 @@ public sealed class EventLogTests : ActorTest
     [Fact]
     public void What_another_program_took_away_is_told()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
 
         log.Tell(new EventMessages.TakenAway("address 10.0.0.101 on lo", "set again"));
 
@@ -65,7 +65,7 @@ public sealed class EventLogTests : ActorTest
     [Fact]
     public void Repeated_event_does_not_flush_the_history()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
         log.Tell(new EventMessages.Ordered("app/s1", "maint, by pbm"));
 
         for (var i = 0; i < 3000; i++)
@@ -78,7 +78,7 @@ public sealed class EventLogTests : ActorTest
     [Fact]
     public void Order_for_a_whole_backend_is_found_with_each_of_its_servers()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
 
         log.Tell(new EventMessages.Ordered("app", "app/s1: maint, by pbm"));
         log.Tell(new EventMessages.Ordered("app/s2", "app/s2: ready, by pbm"));
@@ -89,7 +89,7 @@ public sealed class EventLogTests : ActorTest
     [Fact]
     public void Certificate_that_ends_soon_is_told_once()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
         foreach (var days in new[] { 5, 5, 4 })
         {
             var last = new ProbeResult(ProbeCode.L6OK, $"warning: the certificate expires in {days} d; Tls13", TimeSpan.Zero);
@@ -138,7 +138,7 @@ public sealed class EventLogTests : ActorTest
     [Fact]
     public void Members_that_a_reload_finds_again_have_not_joined()
     {
-        var log = Start(EventLogActor.Props("h1", Services.Time));
+        var log = Start(EventLogActor.Props(Replication));
         log.Tell(Pictures.Of(2));
 
         log.Tell(ClusterPicture.Empty(Pictures.Of(2).View.Self));
@@ -153,14 +153,35 @@ public sealed class EventLogTests : ActorTest
         var buffer = new EventBuffer(3);
         for (var i = 1; i <= 5; i++)
         {
-            buffer.Add(Event(i));
-            buffer.Add(Event(i));
+            buffer.Add(Event(i), nowUnixMs: 100);
+            buffer.Add(Event(i), nowUnixMs: 100);
         }
 
         Assert.Equal([3, 4, 5], buffer.Newest(10, 0, _ => true).Select(happened => happened.Sequence));
         Assert.Equal([5], buffer.Newest(1, 0, _ => true).Select(happened => happened.Sequence));
         Assert.Equal([5], buffer.Newest(10, 4, _ => true).Select(happened => happened.Sequence));
         Assert.Equal(5, buffer.Last);
+    }
+
+    [Fact]
+    public void Full_copy_of_older_events_does_not_evict_newer_ones()
+    {
+        var buffer = new EventBuffer(3);
+        foreach (var number in new[] { 4, 5, 6, 1, 2, 3 })
+            buffer.Add(Event(number), nowUnixMs: 100);
+
+        Assert.Equal([4, 5, 6], buffer.Newest(10, 0, _ => true).Select(happened => happened.Sequence));
+        Assert.Empty(buffer.Newest(10, 3, _ => true));
+    }
+
+    [Fact]
+    public void Events_from_a_clock_that_is_ahead_are_evicted_in_turn()
+    {
+        var buffer = new EventBuffer(1);
+        buffer.Add(Event(9000), nowUnixMs: 100);
+        buffer.Add(Event(101), nowUnixMs: 101);
+
+        Assert.Equal(101, Assert.Single(buffer.Newest(10, 0, _ => true)).Sequence);
     }
 
     private static EventMessages.NodeEvent Event(int number) => new("h1", 1, number, number, "vip", "web", "", -1);

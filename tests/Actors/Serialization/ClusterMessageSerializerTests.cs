@@ -2,12 +2,12 @@ using System.Text;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Replication;
 using HaActors.Actors.Serialization;
 using HaActors.Actors.Tests.Cluster;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Health;
-using HaActors.Net.Proxy;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Serialization;
@@ -31,11 +31,9 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         { "PV1", new ClusterMessages.PinVip("web", "h2") },
         { "TO1", new ClusterMessages.Overrides([new TrafficOverride("app", "s1", "drain", 50, 9, "h1")]) },
         { "HR1", new ClusterMessages.HealthReport("h1", 7, 8, "app", []) { Piece = new(2, 1) } },
-        { "TR1", new ClusterMessages.TrafficReport("h1", 7, 8, "app", [new("s1", 3, 120)]) },
-        { "TR1", new ClusterMessages.TrafficReport("h1", 7, 8, "", [new("www", 3, 120) { Rate = 2, Waiting = 1, Latency = 5, IsClosed = true, Counts = [1, 2] }]) },
-        { "TR1", new ClusterMessages.TrafficReport("h1", 7, 8, "app", []) { Piece = new(2, 1) } },
         { "BT1", new ClusterMessages.BansTaken(7) },
-        { "LC1", new ClusterMessages.LimitCounts("h1", [new SourceCount("www", "crowd", UInt128.MaxValue, 7)]) },
+        { "RP1", new ReplicationMessages.Page(7, 8, "{}\n"u8.ToArray()) },
+        { "RA1", new ReplicationMessages.Ack(7, 8) },
         { "BA1", new ClusterMessages.Bans([new Ban("192.0.2.0/24", 1_700_000_000_000, 1_700_000_060_000, false, "h1", "www: crowd")]) },
         { "SB1", new ClusterMessages.StickBatch("app", ["s1", "s2"], [new("192.0.2.1", 1, 1_700_000_000_000)]) },
         { "SA1", new ClusterMessages.AskStick(3, "app", 8) },
@@ -189,7 +187,6 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     [InlineData("HR1", """{"node":"h1","incarnation":1,"version":1,"backend":"b","servers":[null]}""")]
     [InlineData("HR1", """{"node":"h1","incarnation":1,"version":1,"backend":"b","servers":null}""")]
     [InlineData("HR1", """{"node":"h1","incarnation":1,"version":1,"backend":"b","servers":[],"piece":{"number":-1,"rest":0}}""")]
-    [InlineData("TR1", """{"node":"h1","incarnation":1,"version":1,"backend":"b","servers":[],"piece":{"number":1000,"rest":0}}""")]
     [InlineData("NR1", """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":1,"drained":false,"failedBackends":[null],"owned":[]}""")]
     [InlineData("NR1", """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":1,"drained":false,"failedBackends":[],"owned":[null]}""")]
     [InlineData("NR1", """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":-1,"drained":false,"failedBackends":[],"owned":[]}""")]

@@ -18,7 +18,7 @@ public sealed class LimitActorTests : ActorTest
             ThenText = "ban 1h",
         };
         var table = Assert.Single(DataPlane.Guard.Renew("www", [limit]));
-        var limits = Start(LimitActor.Props("h1", Services, Timings));
+        var limits = Start(LimitActor.Props(Replication, DataPlane.Guard, Timings.LimitInterval));
 
         Assert.True(table.Refuse(LimitSource.Of([10, 0, 0, 1], limit.Key), now: 1_000_000));
 

@@ -16,8 +16,6 @@ public sealed class ClientGuard
     private readonly Lock _lock = new();
     private volatile Lists _lists = new(new AddressRanges([]), new AddressRanges([]));
     private readonly LimitNews _news = new();
-    private readonly HotSources _hot = new();
-    private int _nodes = 1;
     private readonly SortedDictionary<string, ImmutableArray<LimitTable>> _limits = new(StringComparer.Ordinal);
 
     /// <summary>Who is banned for a time.</summary>
@@ -67,30 +65,36 @@ public sealed class ClientGuard
         }
     }
 
-    /// <summary>What sources near a limit have done on this node, for the others.</summary>
-    /// <param name="most">Those that have most of their limit.</param>
-    public ImmutableArray<SourceCount> TakeCounts(int most)
+    /// <summary>This node's counts that its peers need. This and the other methods for counts must not be called concurrently.</summary>
+    public IEnumerable<LimitCountBatch> TakeChangedCounts() => Tables().SelectMany(table => table.Counters.TakeChanges(Clock));
+
+    /// <summary>The counts of all nodes, read lazily.</summary>
+    public IEnumerable<LimitCountBatch> ReadCounts() => Tables().SelectMany(table => table.Counters.ReadAll(Clock));
+
+    /// <summary>Merges counts from a peer. Returns false if this node has no such limit.</summary>
+    public bool TryMergeCounts(LimitCountBatch batch)
     {
+        ImmutableArray<LimitTable> tables;
         lock (_lock)
-            return _hot.Take(most, Environment.TickCount64);
+            tables = _limits.GetValueOrDefault(batch.Frontend, []);
+
+        var counters = tables.FirstOrDefault(table => table.Settings.Name == batch.Limit && table.Counters.Rule == batch.Rule)?.Counters;
+        counters?.Merge(batch, Clock());
+        return counters is not null;
     }
 
-    /// <summary>What sources have done on all other nodes together, in place of what was said before.</summary>
-    /// <param name="nodes">How many nodes there are with this one.</param>
-    public void Hear(IReadOnlyCollection<SourceCount> elsewhere, int nodes)
+    /// <summary>Frees expired counts, and returns the limits that lost counts since the last call because they were full.</summary>
+    public List<(string Frontend, LimitSettings Limit)> SweepCounts()
     {
-        lock (_lock)
+        var full = new List<(string, LimitSettings)>();
+        foreach (var table in Tables())
         {
-            var byLimit = elsewhere.ToLookup(count => (count.Frontend, count.Limit));
-            foreach (var table in _limits.Values.SelectMany(tables => tables))
-            {
-                var counts = byLimit[(table.Frontend, table.Settings.Name)].ToDictionary(count => count.Source, count => count.Count);
-                table.Hear(counts.Count == 0 ? null : counts);
-                table.Share(nodes);
-            }
-
-            _nodes = nodes;
+            table.Counters.Sweep(Clock());
+            if (table.Counters.TakeDropped() > 0)
+                full.Add((table.Frontend, table.Settings));
         }
+
+        return full;
     }
 
     /// <summary>All limits and how often they refused, by frontend.</summary>
@@ -116,11 +120,18 @@ public sealed class ClientGuard
         lock (_lock)
         {
             var former = _limits.GetValueOrDefault(frontend, []);
-            var tables = limits.Select(limit => new LimitTable(frontend, limit, _news, _hot.News, former.FirstOrDefault(table => table.Settings.Name == limit.Name))).ToImmutableArray();
-            foreach (var table in tables)
-                table.Share(_nodes);
+            var tables = limits.Select(limit => new LimitTable(frontend, limit, _news, former.FirstOrDefault(table => table.Settings.Name == limit.Name))).ToImmutableArray();
             return _limits[frontend] = tables;
         }
+    }
+
+    // The clock of the event loops.
+    private static long Clock() => Environment.TickCount64;
+
+    private LimitTable[] Tables()
+    {
+        lock (_lock)
+            return [.. _limits.Values.SelectMany(tables => tables)];
     }
 
     private sealed record Lists(AddressRanges Allowed, AddressRanges Banned);

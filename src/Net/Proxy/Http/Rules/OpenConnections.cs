@@ -12,6 +12,8 @@ internal sealed class OpenConnections(int clients = RateTable.Clients)
     private readonly ulong _seed = (ulong)Random.Shared.NextInt64();     // or strangers could choose addresses that share a place
     private readonly long[] _cells = new long[(clients + Ways - 1) / Ways * Ways];    // the upper half says who, the lower how many; whoever has none leaves the place
 
+    public int Slots => _cells.Length;
+
     /// <summary>Counts one more; false: there is no place.</summary>
     public bool Enter(ReadOnlySpan<byte> address) => Enter(StableHash.Of(address, _seed));
 
@@ -49,6 +51,13 @@ internal sealed class OpenConnections(int clients = RateTable.Clients)
     {
         var (first, mark) = PlaceOf(key);
         return Find(first, mark) is >= 0 and var at ? (uint)Volatile.Read(ref _cells[at]) : 0;
+    }
+
+    /// <summary>The slot of a client with open connections; -1 if it has none.</summary>
+    public int SlotOf(ulong key)
+    {
+        var (first, mark) = PlaceOf(key);
+        return Find(first, mark);
     }
 
     private (int First, long Mark) PlaceOf(ulong key) => ((int)(key % (ulong)(_cells.Length / Ways)) * Ways, (long)(key >> 33));

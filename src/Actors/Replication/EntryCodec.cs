@@ -1,0 +1,55 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Traffic;
+using HaActors.Net.Proxy;
+
+namespace HaActors.Actors.Replication;
+
+/// <summary>Converts the entries of a table to and from the lines of a page.</summary>
+internal static class EntryCodec<TEntry>
+    where TEntry : class
+{
+    private static readonly JsonTypeInfo<TEntry> Type = (JsonTypeInfo<TEntry>)EntryJson.Default.Options.GetTypeInfo(typeof(TEntry));
+
+    public static byte[] Encode(TEntry entry) => JsonSerializer.SerializeToUtf8Bytes(entry, Type);
+
+    /// <summary>Returns one item per line: the entry, or null if the line is malformed.</summary>
+    public static List<TEntry?> Decode(ReadOnlySpan<byte> page)
+    {
+        var entries = new List<TEntry?>();
+        foreach (var line in page.Split((byte)'\n'))
+        {
+            if (!page[line].IsEmpty)
+                entries.Add(DecodeLine(page[line]));
+        }
+
+        return entries;
+    }
+
+    private static TEntry? DecodeLine(ReadOnlySpan<byte> line)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(line, Type);
+        }
+        catch (Exception e) when (e is JsonException or NotSupportedException or ArgumentException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>The entry types of all tables. Their property names are part of the wire format.</summary>
+[JsonSourceGenerationOptions(
+    RespectRequiredConstructorParameters = true,
+    RespectNullableAnnotations = true,
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    MaxDepth = 8)]
+[JsonSerializable(typeof(Ban))]
+[JsonSerializable(typeof(StickEntry))]
+[JsonSerializable(typeof(LimitCountBatch))]
+[JsonSerializable(typeof(ClusterMessages.TrafficReport))]
+[JsonSerializable(typeof(EventMessages.NodeEvent))]
+internal sealed partial class EntryJson : JsonSerializerContext;

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Traffic;
+using HaActors.Net.Proxy;
+
+namespace HaActors.Actors.Replication;
+
+/// <summary>Translates the pages of one table to and from the messages of release 0.1, for rolling upgrades.</summary>
+/// <param name="Encode">Converts a page's number and entries to messages.</param>
+/// <param name="Decode">Interprets a received message. Returns null if the message does not belong to this table.</param>
+internal sealed record LegacyProtocol<TEntry>(
+    Func<long, ImmutableArray<TEntry>, IEnumerable<IClusterMessage>> Encode, Func<IClusterMessage, LegacyInput<TEntry>?> Decode)
+{
+    /// <summary>Whether the old node acknowledges pages. If not, each page is sent once.</summary>
+    public bool Acknowledges { get; init; }
+
+    /// <summary>Sent to an old node that becomes reachable, if it sends its table only on request.</summary>
+    public IClusterMessage? CopyRequest { get; init; }
+}
+
+/// <summary>The meaning of one message from a node of release 0.1.</summary>
+internal sealed record LegacyInput<TEntry>(IReadOnlyList<TEntry> Entries, IClusterMessage? Reply = null, long? AcknowledgedPage = null);
+
+/// <summary>The tables that are exchanged with nodes of release 0.1. Limit counts and traffic totals are not.</summary>
+internal static class LegacyProtocol
+{
+    /// <summary>Paces the pages that an old node does not acknowledge.</summary>
+    public static readonly TimeSpan AssumedAckDelay = TimeSpan.FromMilliseconds(100);
+
+    // A key has at most 64 characters of up to six bytes each in JSON, so a batch fits Akka's frame of 128,000 bytes.
+    private const int StickEntriesPerBatch = 250;
+
+    private static readonly LegacyProtocol<Ban> Bans = new(
+        (number, bans) => [new ClusterMessages.Bans(bans) { Number = number }],
+        message => message switch
+        {
+            ClusterMessages.Bans bans => new LegacyInput<Ban>(bans.Entries, new ClusterMessages.BansTaken(bans.Number)),
+            ClusterMessages.BansTaken taken => new LegacyInput<Ban>([], AcknowledgedPage: taken.Number),
+            _ => null,
+        })
+    {
+        Acknowledges = true,
+    };
+
+    private static readonly LegacyProtocol<StickEntry> Stick = new(
+        (_, entries) => ToBatches(entries),
+        message => message switch
+        {
+            ClusterMessages.StickBatch batch => new LegacyInput<StickEntry>([.. FromBatch(batch)]),
+            ClusterMessages.StickPiece piece => new LegacyInput<StickEntry>(
+                [.. piece.Batches.SelectMany(FromBatch)],
+                piece.NextPlace < 0 ? null : new ClusterMessages.AskStick(piece.Attempt, piece.NextBackend, piece.NextPlace)),
+            // The old node receives a full copy without asking, so its request only has to end.
+            ClusterMessages.AskStick ask => new LegacyInput<StickEntry>([], new ClusterMessages.StickPiece(ask.Attempt, [], "", -1)),
+            _ => null,
+        })
+    {
+        CopyRequest = new ClusterMessages.AskStick(0, "", 0),
+    };
+
+    private static readonly LegacyProtocol<EventMessages.NodeEvent> Events = new(
+        (_, events) => [new EventMessages.EventBatch(events)],
+        message => message is EventMessages.EventBatch batch ? new LegacyInput<EventMessages.NodeEvent>(batch.Events) : null);
+
+    /// <summary>Returns the protocol for a table, or null if the table is not exchanged with old nodes.</summary>
+    public static LegacyProtocol<TEntry>? For<TEntry>() =>
+        new object[] { Bans, Stick, Events }.OfType<LegacyProtocol<TEntry>>().SingleOrDefault();
+
+    /// <summary>An acknowledgement on behalf of an old node, which has no sessions.</summary>
+    public static ReplicationMessages.Ack Ack(long page) => new(Session: 0, page);
+
+    private static IEnumerable<ClusterMessages.StickBatch> ToBatches(IEnumerable<StickEntry> entries) =>
+        from backend in entries.GroupBy(entry => entry.Backend)
+        from chunk in backend.Chunk(StickEntriesPerBatch)
+        let servers = chunk.Select(entry => entry.Server).Distinct().ToImmutableArray()
+        select new ClusterMessages.StickBatch(
+            backend.Key,
+            servers,
+            [.. chunk.Select(entry => new ClusterMessages.StickBinding(entry.Key, servers.IndexOf(entry.Server), entry.UsedUnixMs))]);
+
+    private static IEnumerable<StickEntry> FromBatch(ClusterMessages.StickBatch batch) =>
+        batch.Entries.Select(entry => new StickEntry(batch.Backend, entry.Key, batch.Servers[entry.Server], entry.UsedUnixMs));
+}

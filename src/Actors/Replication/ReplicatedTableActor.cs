@@ -1,0 +1,227 @@
+using Akka.Actor;
+using Akka.Event;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+
+namespace HaActors.Actors.Replication;
+
+/// <summary>
+/// Base class of an actor that owns a replicated table. It connects a <see cref="Replicator"/> to the actors with the same path on the
+/// other nodes. To add a table:
+/// <list type="number">
+/// <item>Add its entry type to <see cref="EntryJson"/>.</item>
+/// <item>Implement <see cref="ReadAll"/> and <see cref="Merge"/>, and call <see cref="Publish"/> after each local change.</item>
+/// <item>Register the actor as a child of the guardian that receives <see cref="ClusterPicture"/>.</item>
+/// </list>
+/// </summary>
+/// <typeparam name="TEntry">An immutable record of at most <see cref="Outbox.MaxEntryBytes"/> as JSON.</typeparam>
+public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
+    where TEntry : class
+{
+    private static readonly TimeSpan RetransmitTick = TimeSpan.FromMilliseconds(500);
+
+    // A problem lasts this long after its bound was last reached, and is logged at most once in this time.
+    private static readonly TimeSpan BoundLifetime = TimeSpan.FromMinutes(1);
+
+    private readonly string _table;
+    private readonly ReplicationContext _context;
+    private readonly Dictionary<string, long> _boundLoggedAt = [];
+    private readonly Replicator _replicator;
+    private readonly LegacyProtocol<TEntry>? _legacy = LegacyProtocol.For<TEntry>();
+    private Dictionary<string, NodeMember> _members = [];
+    private bool _hasLoggedInvalidEntry;
+
+    /// <param name="table">The table's name in messages, such as "bans".</param>
+    protected ReplicatedTableActor(string table, ReplicationContext context)
+    {
+        (_table, _context) = (table, context);
+        _replicator = new Replicator(Random.Shared.NextInt64(1, 1L << 62), () => Encode(ReadAll()), context.Settings.MaxBacklogBytes);
+
+        Receive<ClusterPicture>(picture =>
+        {
+            OnPicture(picture);
+            OnView(picture.View);
+        });
+        Receive<ReplicationMessages.Page>(OnPage);
+        Receive<ReplicationMessages.Ack>(ack => OnAck(SenderId, ack));
+        Receive<Retransmit>(_ => OnRetransmit());
+        Receive<ClusterMessages.Unreadable>(_ => { });
+        Receive<AssumedAck>(assumed => OnAck(assumed.Peer, LegacyProtocol.Ack(assumed.Number)));
+        Receive<IClusterMessage>(TryHandleLegacy);
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected ILoggingAdapter Log { get; } = Context.GetLogger();
+
+    private string SenderId => $"{Sender.Path.Address.Host}:{Sender.Path.Address.Port}";
+
+    /// <summary>
+    /// Enumerates the entries for a full copy. The actor handles other messages between two steps of the enumeration, so return a copy
+    /// of any collection that cannot be modified while it is enumerated.
+    /// </summary>
+    protected abstract IEnumerable<TEntry> ReadAll();
+
+    /// <summary>Merges entries from a peer. The result must not depend on their order or on duplicates.</summary>
+    protected abstract void Merge(IReadOnlyList<TEntry> entries);
+
+    /// <summary>Validates an entry from a peer before it is merged.</summary>
+    protected virtual bool IsValid(TEntry entry) => true;
+
+    protected virtual void OnPicture(ClusterPicture picture)
+    {
+    }
+
+    /// <summary>Sends entries to all peers. Apply them to the local table first: a peer may receive them through a full copy.</summary>
+    protected void Publish(IEnumerable<TEntry> entries)
+    {
+        if (!_replicator.HasPeers)
+            return;
+
+        foreach (var peer in _replicator.Publish(Encode(entries)))
+        {
+            ReportBound(
+                _members[peer].Name,
+                $"Replication of {_table} to {_members[peer].Name} fell more than {_context.Settings.MaxBacklogBytes >> 20} MB behind, so the "
+                + "whole table is sent again. Check that node's load and network, or raise ha.replication.max-backlog-mb.");
+        }
+
+        Flush();
+    }
+
+    /// <summary>Makes all peers send their tables again. Call it when this node can store entries that it discarded earlier.</summary>
+    protected void RequestCopies()
+    {
+        _replicator.RequestCopies();
+        Flush();
+    }
+
+    /// <summary>Reports in the status, the log and the events that a bound was reached. Call it again while that lasts.</summary>
+    /// <param name="subject">The name of the node, frontend or backend concerned.</param>
+    protected void ReportBound(string subject, string text)
+    {
+        _context.Problems.Raise("table-full", $"{_table}: {subject}", text, lifetime: BoundLifetime);
+        if (_boundLoggedAt.TryGetValue(subject, out var loggedAt) && _context.Time.GetElapsedTime(loggedAt) < BoundLifetime)
+            return;
+
+        _boundLoggedAt[subject] = _context.Time.GetTimestamp();
+        Log.Warning("{0}", text);
+        Context.Parent.Tell(new EventMessages.Warned(subject, text));
+    }
+
+    private void OnView(NodeView view)
+    {
+        // After a reload the view is empty until the cluster state has been read again.
+        if (view.Nodes.IsEmpty)
+            return;
+
+        var previous = _members;
+        _members = view.Nodes.Values
+            .Where(node => !node.Address.Equals(view.Self) && (!node.IsLegacy || _legacy is not null))
+            .DistinctBy(node => node.Endpoint)
+            .ToDictionary(node => node.Endpoint);
+        _replicator.SetMembers([.. _members.Select(each => new Replicator.Member(each.Key, each.Value.Incarnation, IsPeer(each.Value)))]);
+        if (_legacy?.CopyRequest is { } request)
+        {
+            foreach (var node in _members.Values.Except(previous.Values).Where(node => node.IsLegacy && IsPeer(node)))
+                Context.OnNode(node.Address).Tell(request);
+        }
+
+        Flush();
+
+        static bool IsPeer(NodeMember node) => node.IsFull && node.Reachable;
+    }
+
+    private void OnPage(ReplicationMessages.Page page)
+    {
+        MergeValid(EntryCodec<TEntry>.Decode(page.Entries.Span));
+        Sender.Tell(_replicator.OnPage(SenderId, page));
+        Flush();
+    }
+
+    private void OnAck(string peer, ReplicationMessages.Ack ack)
+    {
+        _replicator.OnAck(peer, ack);
+        Flush();
+    }
+
+    private void OnRetransmit()
+    {
+        Send(_replicator.Tick());
+        Flush();
+    }
+
+    private void MergeValid(IReadOnlyList<TEntry?> entries)
+    {
+        var valid = entries.OfType<TEntry>().Where(IsValid).ToList();
+        if (valid.Count < entries.Count && !_hasLoggedInvalidEntry)
+        {
+            _hasLoggedInvalidEntry = true;
+            Log.Warning("Ignored invalid entries for {0} from {1}. Check that all nodes run the same version.", _table, SenderId);
+        }
+
+        if (valid.Count > 0)
+            Merge(valid);
+    }
+
+    private IEnumerable<byte[]> Encode(IEnumerable<TEntry> entries)
+    {
+        foreach (var bytes in entries.Select(EntryCodec<TEntry>.Encode))
+        {
+            if (bytes.Length <= Outbox.MaxEntryBytes)
+                yield return bytes;
+            else
+                Log.Error("An entry of {0} is not replicated: it has {1} bytes, the limit is {2}.", _table, bytes.Length, Outbox.MaxEntryBytes);
+        }
+    }
+
+    private void Flush()
+    {
+        Send(_replicator.Flush());
+        if (_replicator.IsIdle)
+            Timers.Cancel(Retransmit.Instance);
+        else if (!Timers.IsTimerActive(Retransmit.Instance))
+            Timers.StartSingleTimer(Retransmit.Instance, Retransmit.Instance, RetransmitTick);
+    }
+
+    private void Send(List<(string To, ReplicationMessages.Page Page)> pages)
+    {
+        foreach (var (to, page) in pages)
+        {
+            if (_members[to].IsLegacy)
+                SendLegacy(to, page);
+            else
+                Context.OnNode(_members[to].Address).Tell(page);
+        }
+    }
+
+    private void SendLegacy(string to, ReplicationMessages.Page page)
+    {
+        foreach (var message in _legacy!.Encode(page.Number, [.. EntryCodec<TEntry>.Decode(page.Entries.Span).OfType<TEntry>()]))
+            Context.OnNode(_members[to].Address).Tell(message);
+
+        var assumed = new AssumedAck(to, page.Number);
+        if (!_legacy.Acknowledges)
+            Timers.StartSingleTimer(assumed, assumed, LegacyProtocol.AssumedAckDelay);
+    }
+
+    private bool TryHandleLegacy(IClusterMessage message)
+    {
+        if (_legacy?.Decode(message) is not { } input)
+            return false;
+
+        MergeValid(input.Entries);
+        if (input.Reply is { } reply)
+            Sender.Tell(reply);
+        if (input.AcknowledgedPage is { } number)
+            OnAck(SenderId, LegacyProtocol.Ack(number));
+        return true;
+    }
+
+    private sealed record AssumedAck(string Peer, long Number) : INodeMessage;
+
+    private sealed class Retransmit : INodeMessage
+    {
+        public static readonly Retransmit Instance = new();
+    }
+}

@@ -1,0 +1,154 @@
+using HaActors.Net.Model;
+using HaActors.Net.Proxy.Http.Rules;
+
+namespace HaActors.Net.Proxy;
+
+/// <summary>
+/// The counts of one limit on this node and on its peers. Loops count and read without locks or allocation. The replication methods are
+/// called by one actor. All times are milliseconds of the loops' clock.
+/// </summary>
+/// <remarks>
+/// A rate stays valid for its period even if the node that counted it dies, and every node passes it on in a full copy. Open connections
+/// die with their node, so their counts are leases that only their own node renews.
+/// </remarks>
+internal sealed class LimitCounters
+{
+    /// <summary>How long a peer's count of open connections is valid.</summary>
+    public const long Lease = 2000;
+
+    private const long LeaseRenewal = 500;
+    private const long SweepInterval = 10_000;
+
+    private readonly string _frontend;
+    private readonly string _limit;
+    private readonly long _period;
+    private readonly ulong _seed = (ulong)Random.Shared.NextInt64();   // secret, so that clients cannot choose addresses that collide
+    private readonly long _origin = Random.Shared.NextInt64();
+    private readonly SourceRates? _rates;
+    private readonly OpenConnections? _open;
+    private readonly ChangedSources _changed;
+    private readonly RemoteCounts _remote;
+    private readonly Dictionary<UInt128, long> _leased = [];   // the open connections that peers were last sent
+    private long _version;
+    private long _renewAt;
+    private long _sweepAt;
+    private long _uncounted;
+
+    public LimitCounters(string frontend, LimitSettings settings)
+    {
+        (_frontend, _limit, _period, Rule) = (frontend, settings.Name, (long)settings.Period.TotalMilliseconds, RuleOf(settings));
+        if (settings.Count == LimitCount.OpenConnections)
+            _open = new OpenConnections(settings.Size);
+        else
+            _rates = new SourceRates(_period, settings.Size);
+        _changed = new ChangedSources(_rates?.Slots ?? _open!.Slots);
+        _remote = new RemoteCounts(_open is null ? _period : Lease, settings.Size);
+    }
+
+    /// <summary>See <see cref="LimitCountBatch.Rule"/>.</summary>
+    public string Rule { get; }
+
+    public ulong KeyOf(UInt128 source) => StableHash.Mix((ulong)source ^ StableHash.Mix((ulong)(source >> 64) ^ _seed));
+
+    /// <summary>Counts an open connection. Returns false if the table has no room for its source.</summary>
+    public bool TryEnter(UInt128 source)
+    {
+        var key = KeyOf(source);
+        if (!_open!.Enter(key))
+        {
+            Interlocked.Increment(ref _uncounted);
+            return false;
+        }
+
+        if (_open.SlotOf(key) is >= 0 and var slot)
+            _changed.Mark(slot, source);
+        return true;
+    }
+
+    public void Leave(UInt128 source) => _open!.Leave(KeyOf(source));
+
+    public void Add(UInt128 source, long now, long amount) => _changed.Mark(_rates!.Add(KeyOf(source), now, amount), source);
+
+    /// <summary>A source's count on all nodes together.</summary>
+    public long Total(UInt128 source, long now) => (_rates?.Get(KeyOf(source), now) ?? _open!.Of(KeyOf(source))) + _remote.Get(source, now);
+
+    /// <summary>Returns how many counts were lost since the last call because a table was full.</summary>
+    public long TakeDropped() => Interlocked.Exchange(ref _uncounted, 0) + (_rates?.TakeEvictions() ?? 0) + _remote.TakeEvictions();
+
+    /// <summary>This node's counts that changed since the last call, and the leases that are due.</summary>
+    public IEnumerable<LimitCountBatch> TakeChanges(Func<long> clock) =>
+        Batches(_open is null ? LocalRates(_changed.Take(), clock) : Leases(clock()), clock);
+
+    /// <summary>The rates of all nodes. The counts may change during the enumeration.</summary>
+    public IEnumerable<LimitCountBatch> ReadAll(Func<long> clock) =>
+        _rates is null ? [] : Batches(LocalRates(Enumerable.Range(0, _rates.Slots), clock).Concat(_remote.All), clock);
+
+    public void Merge(LimitCountBatch batch, long now)
+    {
+        if (batch.Origin == _origin)
+            return;
+        foreach (var (source, span) in batch.Unpack(now))
+            _remote.Merge(source, new NodeCount(batch.Origin, batch.Window, batch.Version, span), now);
+    }
+
+    /// <summary>Frees the memory of expired counts. Cheap enough to call often.</summary>
+    public void Sweep(long now)
+    {
+        if (now < _sweepAt)
+            return;
+        _sweepAt = now + SweepInterval;
+        _remote.RemoveExpired(now);
+    }
+
+    private static string RuleOf(LimitSettings limit) =>
+        $"{(int)limit.Count} {(int)limit.Key.On} {limit.Key.Name} {limit.Key.Length4} {limit.Key.Length6} {limit.Period.Ticks}";
+
+    private IEnumerable<(UInt128 Source, NodeCount Count)> LocalRates(IEnumerable<int> slots, Func<long> clock)
+    {
+        foreach (var slot in slots)
+        {
+            var source = _changed[slot];
+            if (_rates!.KeyAt(slot) != KeyOf(source))
+                continue;
+
+            // Read after the slot's mark was cleared: an earlier time could miss a count in a new window.
+            var now = clock();
+            for (var window = (now / _period) - 1; window <= now / _period; window++)
+            {
+                var span = _rates.SpanAt(slot, window);
+                if (span.After(now - _period) > 0)
+                    yield return (source, new NodeCount(_origin, window, 0, span));
+            }
+        }
+    }
+
+    private List<(UInt128 Source, NodeCount Count)> Leases(long now)
+    {
+        foreach (var slot in _changed.Take())
+            _leased.TryAdd(_changed[slot], 0);
+
+        var isRenewal = now >= _renewAt;
+        if (isRenewal)
+            _renewAt = now + LeaseRenewal;
+        _version++;
+        var leases = new List<(UInt128 Source, NodeCount Count)>();
+        foreach (var (source, sent) in _leased)
+        {
+            var open = _open!.Of(KeyOf(source));
+            if (open != sent || (isRenewal && open > 0))
+                leases.Add((source, new NodeCount(_origin, 0, _version, new CountSpan(open, now, now))));
+            if (open == 0)
+                _leased.Remove(source);
+            else
+                _leased[source] = open;
+        }
+
+        return leases;
+    }
+
+    private IEnumerable<LimitCountBatch> Batches(IEnumerable<(UInt128 Source, NodeCount Count)> counts, Func<long> clock) =>
+        from chunk in counts.Chunk(LimitCountBatch.MaxRecords)
+        from same in chunk.GroupBy(each => (each.Count.Origin, each.Count.Window, each.Count.Version), each => (each.Source, each.Count.Span))
+        select new LimitCountBatch(
+            _frontend, _limit, Rule, same.Key.Origin, same.Key.Window, same.Key.Version, LimitCountBatch.Pack([.. same], clock()));
+}

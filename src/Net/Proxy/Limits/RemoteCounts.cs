@@ -1,0 +1,99 @@
+using System.Collections.Concurrent;
+
+namespace HaActors.Net.Proxy;
+
+/// <summary>One node's count of one source in one window.</summary>
+/// <param name="Origin">Identifies the counters that made it. A restarted node has a new origin, so its old counts stay valid.</param>
+/// <param name="Window">The origin's window number; 0 for open connections.</param>
+/// <param name="Version">Orders counts of open connections. 0 for rates, which only grow within a window.</param>
+internal readonly record struct NodeCount(long Origin, long Window, long Version, CountSpan Span);
+
+/// <summary>
+/// The counts of one limit on other nodes. They expire by age, not with their node. Loops read without locks or allocation; there is one
+/// writer.
+/// </summary>
+/// <param name="lifetime">In milliseconds.</param>
+/// <param name="maxSources">Beyond this, the sources with the lowest counts are evicted.</param>
+internal sealed class RemoteCounts(long lifetime, int maxSources)
+{
+    private readonly ConcurrentDictionary<UInt128, NodeCount[]> _sources = new(concurrencyLevel: 1, capacity: 31);
+    private volatile int _size;
+    private long _evictions;
+
+    /// <summary>All counts. The table may change during the enumeration.</summary>
+    public IEnumerable<(UInt128 Source, NodeCount Count)> All => _sources.SelectMany(each => each.Value, (each, count) => (each.Key, count));
+
+    /// <summary>Returns how many sources were evicted since the last call.</summary>
+    public long TakeEvictions() => Interlocked.Exchange(ref _evictions, 0);
+
+    /// <summary>The sum over all other nodes.</summary>
+    public long Get(UInt128 source, long now) => _size > 0 && _sources.TryGetValue(source, out var counts) ? Sum(counts, now) : 0;
+
+    public void Merge(UInt128 source, NodeCount count, long now)
+    {
+        if (IsExpired(count, now))
+            return;
+
+        if (!_sources.TryGetValue(source, out var counts))
+        {
+            _sources[source] = [count];
+            // The slack spreads the cost of an eviction over many insertions.
+            if (++_size > maxSources + (maxSources / 8))
+                Evict(now);
+            return;
+        }
+
+        var merged = new List<NodeCount>(counts.Length + 1) { count };
+        foreach (var known in counts)
+        {
+            var isSame = (known.Origin, known.Window) == (count.Origin, count.Window);
+            if (isSame && (known.Version, known.Span.Amount).CompareTo((count.Version, count.Span.Amount)) >= 0)
+                return;
+            if (!isSame && !IsExpired(known, now))
+                merged.Add(known);
+        }
+
+        _sources[source] = [.. merged];
+    }
+
+    public void RemoveExpired(long now)
+    {
+        if (_size == 0)
+            return;
+
+        Predicate<NodeCount> isExpired = count => IsExpired(count, now);
+        foreach (var (source, counts) in _sources)
+        {
+            if (Array.TrueForAll(counts, isExpired))
+                Remove(source);
+        }
+    }
+
+    private void Evict(long now)
+    {
+        RemoveExpired(now);
+        var lowest = _sources.Select(each => (Source: each.Key, Sum: Sum(each.Value, now))).OrderBy(each => each.Sum).Take(_size - maxSources);
+        foreach (var (source, sum) in lowest.ToList())
+        {
+            Remove(source);
+            if (sum > 0)
+                _evictions++;
+        }
+    }
+
+    private void Remove(UInt128 source)
+    {
+        if (_sources.TryRemove(source, out _))
+            _size--;
+    }
+
+    private bool IsExpired(in NodeCount count, long now) => count.Span.Last <= now - lifetime;
+
+    private long Sum(NodeCount[] counts, long now)
+    {
+        var sum = 0L;
+        foreach (var count in counts)
+            sum += count.Span.After(now - lifetime);
+        return sum;
+    }
+}

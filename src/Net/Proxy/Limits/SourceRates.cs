@@ -1,0 +1,146 @@
+namespace HaActors.Net.Proxy;
+
+/// <summary>
+/// The rate counters of one limit on this node, shared by all loops without locks or allocation. Time is divided into windows of one
+/// period, and each source has a <see cref="CountSpan"/> for the current and the previous window.
+/// </summary>
+/// <remarks>
+/// A key goes into the emptier of two buckets. With a quarter more slots than sources, this makes evictions rare until the table is full.
+/// </remarks>
+internal sealed class SourceRates
+{
+    private const int Ways = 8;
+
+    // A counter holds the amount in its low bits and the low bits of its window's number above them.
+    private const int AmountBits = 40;
+
+    private readonly long _period;
+    private readonly uint _buckets;
+    private readonly ulong[] _keys;
+    private readonly Counter[] _counters;   // two per slot: for the even and the odd window
+    private long _evictions;
+
+    /// <param name="period">In milliseconds.</param>
+    public SourceRates(long period, int sources)
+    {
+        _period = period;
+        _buckets = (uint)((sources + (sources / 4) + Ways - 1) / Ways);
+        _keys = new ulong[_buckets * Ways];
+        _counters = new Counter[2 * _keys.Length];
+    }
+
+    public int Slots => _keys.Length;
+
+    /// <summary>Returns how many sources lost a running count to another source since the last call.</summary>
+    public long TakeEvictions() => Interlocked.Exchange(ref _evictions, 0);
+
+    /// <summary>Adds to a source's count and returns its slot.</summary>
+    /// <param name="key">A seeded hash of the source.</param>
+    public int Add(ulong key, long now, long amount)
+    {
+        var slot = Claim(key, now);
+        var (window, offset) = Math.DivRem(now, _period);
+        ref var counter = ref _counters[(2 * slot) + (int)(window & 1)];
+        while (true)
+        {
+            var value = Volatile.Read(ref counter.Value);
+            var before = AmountOf(value, window);
+            if (before == 0)
+                counter.First = (int)offset;
+            counter.Last = (int)offset;
+            var next = (window << AmountBits) | Math.Min(before + amount, CountSpan.MaxAmount);
+            if (Interlocked.CompareExchange(ref counter.Value, next, value) == value)
+                return slot;
+        }
+    }
+
+    /// <summary>A source's count within the last period.</summary>
+    public long Get(ulong key, long now) => Find(key) is >= 0 and var slot ? Sum(slot, now) : 0;
+
+    /// <summary>The key in a slot; 0 if the slot was never used.</summary>
+    public ulong KeyAt(int slot) => Volatile.Read(ref _keys[slot]);
+
+    public CountSpan SpanAt(int slot, long window)
+    {
+        ref var counter = ref _counters[(2 * slot) + (int)(window & 1)];
+        var start = window * _period;
+        return new CountSpan(AmountOf(Volatile.Read(ref counter.Value), window), start + counter.First, start + counter.Last);
+    }
+
+    private static long AmountOf(long value, long window) =>
+        (value & ~CountSpan.MaxAmount) == window << AmountBits ? value & CountSpan.MaxAmount : 0;
+
+    private long Sum(int slot, long now)
+    {
+        var window = now / _period;
+        return SpanAt(slot, window).Amount + SpanAt(slot, window - 1).After(now - _period);
+    }
+
+    private int Find(ulong key)
+    {
+        var slot = FindIn(BucketOf((uint)key), key);
+        return slot >= 0 ? slot : FindIn(BucketOf((uint)(key >> 32)), key);
+    }
+
+    private int FindIn(int first, ulong key)
+    {
+        for (var slot = first; slot < first + Ways; slot++)
+        {
+            if (KeyAt(slot) == key)
+                return slot;
+        }
+
+        return -1;
+    }
+
+    private int Claim(ulong key, long now)
+    {
+        while (true)
+        {
+            if (Find(key) is >= 0 and var known)
+                return known;
+
+            var (one, other) = (Survey(BucketOf((uint)key), now), Survey(BucketOf((uint)(key >> 32)), now));
+            var choice = other.Free > one.Free || other.Count < one.Count ? other : one;
+
+            // Another loop may have added the same key, or taken the slot, in the meantime.
+            if (Find(key) >= 0 || Interlocked.CompareExchange(ref _keys[choice.Slot], key, choice.Key) != choice.Key)
+                continue;
+
+            if (choice.Count > 0)
+            {
+                Volatile.Write(ref _counters[2 * choice.Slot].Value, 0);
+                Volatile.Write(ref _counters[(2 * choice.Slot) + 1].Value, 0);
+                Interlocked.Increment(ref _evictions);
+            }
+
+            return choice.Slot;
+        }
+    }
+
+    /// <summary>The slot of a bucket with the lowest count, and the number of free slots.</summary>
+    private (int Slot, ulong Key, long Count, int Free) Survey(int first, long now)
+    {
+        var lowest = (Slot: first, Key: 0UL, Count: long.MaxValue, Free: 0);
+        for (var slot = first; slot < first + Ways; slot++)
+        {
+            var key = KeyAt(slot);
+            var count = key == 0 ? 0 : Sum(slot, now);
+            if (count == 0)
+                lowest.Free++;
+            if (count < lowest.Count)
+                lowest = (slot, key, count, lowest.Free);
+        }
+
+        return lowest;
+    }
+
+    private int BucketOf(uint hash) => (int)(hash % _buckets) * Ways;
+
+    private struct Counter
+    {
+        public long Value;
+        public int First;   // milliseconds from the start of the window
+        public int Last;
+    }
+}

@@ -1,0 +1,136 @@
+using System.Net;
+using System.Text;
+using Akka.Actor;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Replication;
+using HaActors.Actors.Serialization;
+using HaActors.Actors.Traffic;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy;
+
+namespace HaActors.Actors.Tests.Replication;
+
+/// <summary>Pages on the wire, and what the tables report when they reach their bounds.</summary>
+public sealed class ReplicatedTableTests : ActorTest
+{
+    [Fact]
+    public void Largest_page_fits_a_frame()
+    {
+        var outbox = new Outbox(() => [new byte[Outbox.PageBytes - 2], Enumerable.Repeat((byte)0xfb, Outbox.MaxEntryBytes).ToArray()], 1);
+        var page = outbox.NextPage(long.MaxValue, long.MaxValue)!;
+
+        Assert.InRange(new ClusterMessageSerializer((ExtendedActorSystem)System).ToBinary(page).Length, 120_000, 121_000);
+    }
+
+    [Fact]
+    public void Largest_traffic_report_fits_an_entry()
+    {
+        var name = new string('n', 63);
+        var counts = Enumerable.Repeat(long.MaxValue, (int)TrafficCount.Latency + ExchangeCounters.None.Latencies.Length);
+        var server = new ClusterMessages.ServerSessions(name, long.MaxValue, long.MaxValue)
+        {
+            Rate = int.MaxValue,
+            Waiting = int.MaxValue,
+            Latency = int.MaxValue,
+            Counts = [.. counts],
+        };
+        var report = new ClusterMessages.TrafficReport(name, 1, 1, name, [.. Enumerable.Repeat(server, TrafficTotalsActor.ServersPerReport)]);
+
+        Assert.InRange(EntryCodec<ClusterMessages.TrafficReport>.Encode(report).Length, 1, Outbox.MaxEntryBytes);
+    }
+
+    [Fact]
+    public void Invalid_entries_are_skipped_and_the_page_is_acknowledged()
+    {
+        var bans = StartBans(maxBans: 10);
+
+        bans.Tell(Page("not json", "null", "{}", BanLine("192.0.2.1/24"), BanLine("192.0.2.7")));
+
+        Assert.Equal(5, Expect<ReplicationMessages.Ack>().Number);
+        Assert.Equal("192.0.2.7", Assert.Single(Services.Bans.All).Network);
+    }
+
+    [Fact]
+    public void Full_ban_table_refuses_new_networks_and_is_reported()
+    {
+        var bans = StartBans(maxBans: 1);
+        Assert.True(Ban(bans, "192.0.2.1/32").Accepted);
+        Assert.Empty(Services.Problems.Current);
+
+        var refused = Ban(bans, "192.0.2.2/32");
+
+        Assert.False(refused.Accepted);
+        Assert.Contains("ha.replication.max-bans", refused.Text);
+        Assert.Contains("ha.replication.max-bans", Assert.Single(Services.Problems.Current).Text);
+        Assert.True(Ban(bans, "192.0.2.1/32").Accepted);
+    }
+
+    [Fact]
+    public void Ban_table_asks_for_discarded_bans_once_it_has_room()
+    {
+        var bans = StartBans(maxBans: 1);
+        bans.Tell(Page(BanLine("192.0.2.1"), BanLine("192.0.2.2")));
+        var before = Expect<ReplicationMessages.Ack>().Session;
+
+        Services.Bans.Capacity = 10;
+        bans.Tell(BanActor.Forget.Instance);
+        bans.Tell(Page());
+
+        Assert.NotEqual(before, Expect<ReplicationMessages.Ack>().Session);
+    }
+
+    [Fact]
+    public void Backlog_overflow_names_the_peer_and_the_key()
+    {
+        var context = Replication with { Settings = new ReplicationSettings { MaxBacklogBytes = 1 } };
+        var bans = Start(BanActor.Props(context, Services.Bans, DataPlane.Guard.Bans, null));
+        bans.Tell(Picture(2, Plan.None));
+
+        Ban(bans, "192.0.2.1/32");
+
+        Assert.Matches("bans to h2 .*ha.replication.max-backlog-mb", Assert.Single(Services.Problems.Current).Text);
+    }
+
+    [Fact]
+    public void Full_limit_is_reported()
+    {
+        var limit = new LimitSettings("r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
+        var table = DataPlane.Guard.Renew("www", [limit with { Size = 64 }]).Single();
+        for (var i = 0u; i < 200; i++)
+            table.Count(new LimitSource(i, 0), Environment.TickCount64, 1);
+
+        Start(LimitActor.Props(Replication, DataPlane.Guard, Timings.ReportInterval));
+
+        Assert.Contains("ha.frontends.www.limits.r.size", Expect<EventMessages.Warned>().Text);
+        Assert.Equal("table-full", Assert.Single(Services.Problems.Current).Kind);
+    }
+
+    [Fact]
+    public void Full_stick_table_is_reported()
+    {
+        DataPlane.MergeStick([.. Enumerable.Range(0, 1000).Select(i => new StickEntry("app", $"{i}", "s1", 1))]);
+
+        Start(StickTableActor.Props(Replication, DataPlane, Timings.StickInterval)).Tell(StickTableActor.CheckSizes.Instance);
+
+        Assert.Contains("ha.backends.app.stick-table.size", Expect<EventMessages.Warned>().Text);
+    }
+
+    private static ReplicationMessages.Page Page(params string[] lines) => new(1, 5, Encoding.UTF8.GetBytes(string.Join('\n', lines)));
+
+    private static string BanLine(string network)
+    {
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        return $$"""{"network":"{{network}}","setUnixMs":{{now}},"endUnixMs":{{now + 600_000}},"keptUnixMs":{{now + 600_000}},"""
+            + """ "isLifted":false,"node":"h2","cause":""}""";
+    }
+
+    private IActorRef StartBans(int maxBans) => Start(
+        BanActor.Props(Replication with { Settings = new ReplicationSettings { MaxBans = maxBans } }, Services.Bans, DataPlane.Guard.Bans, null));
+
+    private AdminMessages.ChangeResult Ban(IActorRef bans, string network)
+    {
+        bans.Tell(new ClientMessages.AddBan(IPNetwork.Parse(network), TimeSpan.FromHours(1), "test"));
+        return Expect<AdminMessages.ChangeResult>();
+    }
+}
