@@ -15,8 +15,15 @@ internal static partial class LogFormatImport
         var text = Variable().Replace(line[1], variable =>
         {
             var name = variable.Groups[1].Value;
-            if (name is "%" or "o" || LogFormat.Names.Contains(name))
+            var isKnown = name is "%" or "o" || LogFormat.Names.Contains(name);
+            if (isKnown && !UnknownFlag().IsMatch(variable.Value))
                 return variable.Value;
+            if (isKnown)
+            {
+                remarks.Add(line, $"log-format: {variable.Value}: only the flags Q, E, M and X are imported");
+                return UnknownFlag().Replace(variable.Value, "");
+            }
+
             unknown.Add(variable.Value);
             return "-";
         });
@@ -27,4 +34,7 @@ internal static partial class LogFormatImport
 
     [GeneratedRegex(@"%(?:\{[^}]*\})?(%|[A-Za-z]+|\[[^\]]*\])")]
     private static partial Regex Variable();
+
+    [GeneratedRegex(@"(?<=[{,])(?![+-][QEMX][,}])[^,{}]+(?=[,}])")]
+    private static partial Regex UnknownFlag();
 }

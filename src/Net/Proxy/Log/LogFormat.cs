@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace HaActors.Net.Proxy;
 
@@ -6,9 +7,9 @@ namespace HaActors.Net.Proxy;
 /// What a line of the session log says: text with HAProxy's variables (configuration.txt, section 8.2.6), <c>%{+Q}r</c> for one in quotes, <c>%{+Q}o</c> for
 /// all behind it, <c>%%</c> for a percent sign. Made once, used by the log's thread.
 /// </summary>
-public sealed class LogFormat
+public sealed partial class LogFormat
 {
-    private readonly List<(byte[] Text, LogVariable? Variable, bool IsQuoted)> _parts = [];
+    private readonly List<(byte[] Text, LogVariable? Variable, LogFlags Flags)> _parts = [];
 
     private LogFormat()
     {
@@ -24,12 +25,12 @@ public sealed class LogFormat
     /// <summary>The variables that there are.</summary>
     public static IEnumerable<string> Names => LogVariables.Names;
 
-    /// <exception cref="FormatException">A variable is unknown.</exception>
+    /// <exception cref="FormatException">A variable or flag is unknown.</exception>
     public static LogFormat Parse(string text)
     {
         var format = new LogFormat();
         var literal = new StringBuilder();
-        var quotesAll = false;
+        var defaults = JsonObject().IsMatch(text) ? LogFlags.Json : LogFlags.None;
         for (var i = 0; i < text.Length; i++)
         {
             if (text[i] != '%' || text.AsSpan(i).StartsWith("%%"))
@@ -40,11 +41,10 @@ public sealed class LogFormat
                 continue;
             }
 
-            var quotes = quotesAll;
+            var flags = defaults;
             if (text.AsSpan(i + 1).StartsWith("{") && text.IndexOf('}', i) is > 0 and var close)
             {
-                var flags = text[(i + 2)..close];
-                quotes = flags.Contains("+Q") || (quotes && !flags.Contains("-Q"));
+                flags = ApplyFlags(flags, text[(i + 2)..close]);
                 i = close;
             }
 
@@ -55,14 +55,14 @@ public sealed class LogFormat
             i = end - 1;
             if (name == "o")
             {
-                quotesAll = quotes;
+                defaults = flags;
                 continue;
             }
 
             var variable = LogVariables.Find(name)
                 ?? throw new FormatException($"%{name}: must be % and one of {string.Join(", ", Names)}, o with flags as in %{{+Q}}o, or %");
             format.AddText(literal);
-            format._parts.Add(([], variable, quotes));
+            format._parts.Add(([], variable, flags));
         }
 
         format.AddText(literal);
@@ -73,7 +73,7 @@ public sealed class LogFormat
     /// <param name="text">What <see cref="HttpRecord"/> counts.</param>
     internal void Append(ref LogText line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock)
     {
-        foreach (var (literal, variable, isQuoted) in _parts)
+        foreach (var (literal, variable, flags) in _parts)
         {
             if (variable is null)
             {
@@ -81,18 +81,52 @@ public sealed class LogFormat
                 continue;
             }
 
+            var isQuoted = (flags & LogFlags.Quote) != 0;
             if (isQuoted)
                 line.Add((byte)'"');
+            var start = line.Written.Length;
+            line.Flags = flags;
             variable(ref line, record, text, clock);
             if (isQuoted)
                 line.Add((byte)'"');
+            else if ((flags & LogFlags.Mandatory) != 0 && line.Written.Length == start)
+                line.Add((byte)'-');
         }
     }
+
+    private static LogFlags ApplyFlags(LogFlags flags, string text)
+    {
+        if (!FlagList().IsMatch(text))
+            throw new FormatException($"%{{{text}}}: flags must be Q, E, M or X, each after + or -, as in %{{+Q,+E}}r");
+        var isSet = true;
+        foreach (var character in text)
+        {
+            isSet = character == '+' || (isSet && character != '-');
+            var flag = character switch
+            {
+                'Q' => LogFlags.Quote,
+                'E' => LogFlags.Escape,
+                'M' => LogFlags.Mandatory,
+                'X' => LogFlags.Hex,
+                _ => LogFlags.None,
+            };
+            flags = isSet ? flags | flag : flags & ~flag;
+        }
+
+        return flags;
+    }
+
+    [GeneratedRegex(@"^(?:[+-][QEMX]|[, ])*\z")]
+    private static partial Regex FlagList();
+
+    // An opening brace and a quoted key, which may follow a prefix such as "@cee:" or a %{+E}o.
+    [GeneratedRegex("""\{\s*(?:%\{[^}]*\}o\s*)?"[^"]*"\s*:""")]
+    private static partial Regex JsonObject();
 
     private void AddText(StringBuilder literal)
     {
         if (literal.Length > 0)
-            _parts.Add((Encoding.UTF8.GetBytes(literal.ToString()), null, false));
+            _parts.Add((Encoding.UTF8.GetBytes(literal.ToString()), null, LogFlags.None));
         literal.Clear();
     }
 }

@@ -14,6 +14,9 @@ internal ref struct LogText(Span<byte> room)
     private readonly Span<byte> _room = room;
     private int _length;
 
+    /// <summary>The flags of the variable that is being written.</summary>
+    public LogFlags Flags { get; set; }
+
     public readonly ReadOnlySpan<byte> Written => _room[.._length];
 
     public void Add(scoped ReadOnlySpan<byte> bytes)
@@ -42,6 +45,13 @@ internal ref struct LogText(Span<byte> room)
             Add((byte)letter);
     }
 
+    /// <summary>A number that <see cref="LogFlags.Hex"/> applies to.</summary>
+    public void AddDecimalOrHex(long number)
+    {
+        if (Utf8Formatter.TryFormat(number, _room[_length..], out var digits, (Flags & LogFlags.Hex) != 0 ? new StandardFormat('X', 4) : default))
+            _length += digits;
+    }
+
     /// <summary>Three digits.</summary>
     public void AddMilliseconds(int milliseconds)
     {
@@ -58,6 +68,13 @@ internal ref struct LogText(Span<byte> room)
 
     public void AddAddress(in SocketName client)
     {
+        if ((Flags & LogFlags.Hex) != 0)
+        {
+            foreach (var part in client.AddressBytes)
+                AddHex(part);
+            return;
+        }
+
         Span<byte> text = stackalloc byte[AddressText.MaxLength];
         Add(text[..AddressText.Write(client.AddressBytes, text)]);
     }
@@ -73,14 +90,32 @@ internal ref struct LogText(Span<byte> room)
         while (!text.IsEmpty)
         {
             var end = text.IndexOfAnyExcept(plain);
-            Add(end < 0 ? text : text[..end]);
+            AddPrintable(end < 0 ? text : text[..end]);
             if (end < 0)
                 return;
             Add((byte)'#');
-            Add(HexDigit(text[end] >> 4));
-            Add(HexDigit(text[end] & 15));
+            AddHex(text[end]);
             text = text[(end + 1)..];
         }
+    }
+
+    private void AddPrintable(scoped ReadOnlySpan<byte> text)
+    {
+        var special = (Flags & LogFlags.Escape) == 0 ? default : (Flags & LogFlags.Json) != 0 ? "\\"u8 : "\\]"u8;
+        for (int at; (at = text.IndexOfAny(special)) >= 0; text = text[(at + 1)..])
+        {
+            Add(text[..at]);
+            Add((byte)'\\');
+            Add(text[at]);
+        }
+
+        Add(text);
+    }
+
+    private void AddHex(byte value)
+    {
+        Add(HexDigit(value >> 4));
+        Add(HexDigit(value & 15));
     }
 
     private static byte HexDigit(int value) => (byte)"0123456789ABCDEF"[value];

@@ -10,17 +10,17 @@ internal static class LogVariables
     private static readonly Dictionary<string, LogVariable> All = new()
     {
         ["ci"] = (ref line, in record, _, _) => line.AddAddress(record.Client),
-        ["cp"] = (ref line, in record, _, _) => line.Add(record.Client.Port),
+        ["cp"] = (ref line, in record, _, _) => line.AddDecimalOrHex(record.Client.Port),
         ["t"] = (ref line, in record, _, clock) => Date(ref line, record, clock),
         ["tr"] = (ref line, in record, _, clock) => Date(ref line, record, clock),
-        ["Ts"] = (ref line, in record, _, clock) => line.Add(clock.UnixSeconds(record.Began)),
+        ["Ts"] = (ref line, in record, _, clock) => line.AddDecimalOrHex(clock.UnixSeconds(record.Began)),
         ["ms"] = (ref line, in record, _, clock) => line.AddMilliseconds(clock.Milliseconds(record.Began)),
         ["f"] = (ref line, in record, _, _) => line.Add(record.Frontend),
         ["ft"] = (ref line, in record, _, _) => line.Add(record.Frontend, record.IsTls ? "~" : ""),
         ["b"] = (ref line, in record, _, _) => line.Add(record.Backend),
         ["s"] = (ref line, in record, _, _) => line.Add(record.Server.Length > 0 ? record.Server : "<NOSRV>"),
-        ["si"] = (ref line, in record, _, _) => line.Add(record.ServerEndpoint is { } server ? $"{server.Address}" : "-"),
-        ["sp"] = (ref line, in record, _, _) => line.Add(record.ServerEndpoint?.Port ?? 0),
+        ["si"] = (ref line, in record, _, _) => ServerAddress(ref line, record),
+        ["sp"] = (ref line, in record, _, _) => line.AddDecimalOrHex(record.ServerEndpoint?.Port ?? 0),
         ["TR"] = (ref line, in record, _, _) => line.Add(record.Http.Request),
         ["Tq"] = (ref line, in record, _, _) => line.Add(record.Http.Request),
         ["Tw"] = (ref line, in record, _, _) => line.Add(record.Waited),
@@ -63,7 +63,7 @@ internal static class LogVariables
         ["HQ"] = (ref line, in record, text, _) => Said(ref line, record, QueryOf(Word(record, text, 1))),
         ["HV"] = (ref line, in record, text, _) => Said(ref line, record, Word(record, text, 2)),
         ["H"] = (ref line, in _, _, _) => line.Add(Environment.MachineName),
-        ["pid"] = (ref line, in _, _, _) => line.Add(Environment.ProcessId),
+        ["pid"] = (ref line, in _, _, _) => line.AddDecimalOrHex(Environment.ProcessId),
     };
 
     public static IEnumerable<string> Names => All.Keys.Order(StringComparer.Ordinal);
@@ -72,6 +72,11 @@ internal static class LogVariables
     public static LogVariable? Find(string name) => All.GetValueOrDefault(name);
 
     private static void Date(ref LogText line, in SessionRecord record, LogClock clock) => clock.Append(ref line, record.Began);
+
+    private static void ServerAddress(ref LogText line, in SessionRecord record) =>
+        line.Add(record.ServerEndpoint is not { } server ? "-"
+            : (line.Flags & LogFlags.Hex) != 0 ? Convert.ToHexString(server.Address.GetAddressBytes())
+            : $"{server.Address}");
 
     private static string Termination(in SessionRecord record) => record.Http.IsLocal ? "LR" : TerminationCode.Of(record.Outcome, record.Phase);
 
