@@ -12,7 +12,7 @@ internal static class ExposedFiles
         foreach (var (key, file) in Keys(settings).DistinctBy(each => each.File).Where(each => FileRights.IsOpenToRead(each.File)))
             yield return $"{key}: every account of this machine can read the private key in {file}";
 
-        var secrets = from pair in written.Zip(Secrets.Hide(written))
+        var secrets = from pair in written.Zip(Secrets.Hide(written, onlyKnownSecrets: true))
                       where pair.First.Value != pair.Second.Value
                       group pair.First.Path by FileOf(pair.First.Source) into file
                       where FileRights.IsOpenToRead(file.Key)

@@ -54,7 +54,9 @@ internal sealed class ConfigReading
 
     /// <param name="value">As written: secrets do not get into the error.</param>
     public void Fail(string path, string? value, string rule, string source) =>
-        _errors.Add(new ConfigError(path, value is null ? null : Secrets.Shown(path, value), rule + (value is null ? "" : LikelyCause.OfValue(path, value)), source));
+        _errors.Add(value is null
+            ? new ConfigError(path, null, rule, source)
+            : new ConfigError(path, Secrets.Shown(path, value), RuleSecrets.HideInMessage(path, value, rule + LikelyCause.OfValue(path, value)), source));
 
     public void Fail(ConfigValue value, string rule) =>
         Fail(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);

@@ -15,7 +15,8 @@ internal static partial class Secrets
 
     /// <summary>A value as operators may see it.</summary>
     /// <param name="path">Of its key; an item of a list ends with its index.</param>
-    public static string Shown(string path, string value)
+    /// <param name="onlyKnownSecrets">Leaves header values visible that are hidden only as a precaution.</param>
+    public static string Shown(string path, string value, bool onlyKnownSecrets = false)
     {
         var key = path.Split('.')[^1].Split('[')[0];
         if (value.Length == 0)
@@ -28,16 +29,17 @@ internal static partial class Secrets
             "headers" when value.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colon => $"{value[..colon]}: {Hidden}",
             "headers" => Hidden,
             "script" when !value.StartsWith("expect ", StringComparison.Ordinal) => $"{value.Split(' ')[0]} {Hidden}",
-            _ => HideIn(value),
+            _ => HideIn(RuleSecrets.Hide(path, value, onlyKnownSecrets)),
         };
     }
 
     /// <summary>All values of a configuration as operators may see them.</summary>
-    public static IEnumerable<WrittenValue> Hide(IReadOnlyCollection<WrittenValue> values)
+    public static IEnumerable<WrittenValue> Hide(IReadOnlyCollection<WrittenValue> values, bool onlyKnownSecrets = false)
     {
         // A program's --password and the like have theirs as the next item of the list.
         var following = values.Where(value => value.Value.StartsWith('-') && IsSecretName(value.Value)).Select(value => NextItem(value.Path)).ToHashSet();
-        return values.Select(value => value with { Value = following.Contains(value.Path) ? Hidden : Shown(value.Path, value.Value) });
+        return values.Select(value =>
+            value with { Value = following.Contains(value.Path) ? Hidden : Shown(value.Path, value.Value, onlyKnownSecrets) });
     }
 
     /// <summary>A text without what follows a telling name, and without the password of a URL.</summary>

@@ -27,6 +27,11 @@ public sealed class SecretsTests
     [InlineData("ha.admin.http.auth = hunter2")]
     [InlineData("ha.admin.http.auht = \"bob:hunter2\"")]
     [InlineData("ha.frontends.www { bind = \"*:80\", backend = app, mode = http, rules = [\"set-heder Authorization hunter2\"] }")]
+    [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, rules = [\"set-heder X-Friend hunter2\"] }")]
+    [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, rules = [\"set-header X-Friend 'hunter2\"] }")]
+    [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, rules = [\"set-header X-Friend hunter2 if unknown\"] }")]
+    [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, acls.friend = \"hdr-reg(X-Friend) (hunter2\" }")]
+    [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, acls.friend = \"hrd(X-Friend) hunter2\" }")]
     public void Error_does_not_show_it(string line)
     {
         var errors = Reading.Text($"{Reading.Node}{Reading.App}ha.vips.web {{ id = 1, addresses = [\"10.77.0.101/24\"] }}\n{line}").Errors;
@@ -45,6 +50,9 @@ public sealed class SecretsTests
     [InlineData("ha.backends.app.notify-down = [/bin/tell, \"https://bob:hunter2@chat/\"]", "https://bob:(hidden)@chat/")]
     [InlineData("ha.frontends.www { bind = \"*:80\", backend = app, mode = http, rules = [\"set-header Authorization hunter2\"] }", "set-header Authorization (hidden)")]
     [InlineData("akka.remote.dot-netty.tcp.ssl.certificate.password = hunter2", "(hidden)")]
+    [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, acls.a = \"hdr(Authorization) 'Basic hunter2'\" }", "hdr(Authorization) (hidden)")]
+    [InlineData("ha.backends.app.acls.a = [\"path /\", \"hdr-sub(Cookie) -i id=hunter2 other\"]", "hdr-sub(Cookie) -i (hidden)")]
+    [InlineData("ha.backends.app.rules = [\"add-header X-Friend hunter2\"]", "add-header X-Friend (hidden)")]
     public void Table_of_values_hides_it_and_nothing_else(string line, string shown)
     {
         var result = Reading.Text(Reading.Node + Reading.App + line);
@@ -55,4 +63,30 @@ public sealed class SecretsTests
         Assert.Equal(1, table.Split(Secrets.Hidden).Length - 1);
         Assert.Contains("10.77.0.12:8080", table);
     }
+
+    [Theory]
+    [InlineData("acls.a", "fhdr(X-Friend) hunter2", "fhdr(X-Friend) (hidden)")]
+    [InlineData("acls.a[1]", "var(txn.id) hunter2", "var(txn.id) (hidden)")]
+    [InlineData("acls.a", "url-beg /hook?sig=hunter2 /other", "url-beg /hook?sig=(hidden) /other")]
+    [InlineData("rules[0]", "set-header X-Friend 'a hunter2' if a or b", "set-header X-Friend (hidden) if a or b")]
+    [InlineData("rules[0]", "set-header X-Friend %[ssl_fc,iif(hunter2,no)]", "set-header X-Friend (hidden)")]
+    [InlineData("rules[0]", "replace-header Cookie (.*) id=hunter2", "replace-header Cookie (hidden)")]
+    [InlineData("rules[0]", "set-var id hunter2", "set-var id (hidden)")]
+    [InlineData("rules[0]", "return 200 hdr Set-Cookie id=hunter2 hdr X-A b", "return 200 hdr Set-Cookie (hidden) hdr X-A b")]
+    [InlineData("response-rules[0]", "add-header Set-Cookie id=hunter2", "add-header Set-Cookie (hidden)")]
+    [InlineData("acls.a", "hdr(host) -i www.example.com", null)]
+    [InlineData("acls.a", "hdr(X-Friend) -f /etc/friends.lst", null)]
+    [InlineData("acls.a", "src-rate(all,10s) gt 20", null)]
+    [InlineData("rules[0]", "set-header X-Client %[src]:%[src_port]", null)]
+    [InlineData("rules[0]", "set-header X-Forwarded-Proto https if a", null)]
+    [InlineData("rules[0]", "replace-path /api/(.*) /x", null)]
+    [InlineData("response-rules[0]", "set-header X-Served-By blue", null)]
+    public void Rule_shows_everything_but_possible_credentials(string key, string line, string? shown) =>
+        Assert.Equal(shown ?? line, Secrets.Shown($"ha.frontends.www.{key}", line));
+
+    [Theory]
+    [InlineData("set-header X-Environment production", false)]
+    [InlineData("set-header X-Shared-Key hunter2", true)]
+    public void Only_a_known_secret_counts_for_the_warning_about_readable_files(string line, bool isSecret) =>
+        Assert.Equal(isSecret, line != Secrets.Shown("ha.frontends.www.rules[0]", line, onlyKnownSecrets: true));
 }
