@@ -16,7 +16,7 @@ internal sealed class HttpMessages(int longestHead) : IDisposable
     private readonly Stack<BodyEncoder> _gzip = new(KeptEncoders);
     private readonly Stack<BodyEncoder> _brotli = new(KeptEncoders);
 
-    public RequestHead Request { get; } = new();
+    public RequestHead Request { get; } = new(longestHead);
 
     public ResponseHead Response { get; } = new();
 

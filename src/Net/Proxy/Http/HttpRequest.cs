@@ -199,7 +199,8 @@ internal sealed unsafe class HttpRequest(Session session)
         var hasHost = setsHost || head.IsAbsolute || head.TryFind(FieldName.Host, out _);
         writer.Add(head.MethodText(bytes));
         writer.Add((byte)' ');
-        writer.Add(changes is { HasTarget: true } ? changes.Path : head.Path(bytes));
+        var normalized = changes is { HasTarget: true } ? changes.Normalized : head.Normalized;
+        writer.Add(normalized.HasDotSegments ? normalized.Path : changes is { HasTarget: true } ? changes.Path : head.Path(bytes));
         writer.Add(changes is { HasTarget: true } ? changes.Query : head.Query(bytes));
         // A request of HTTP/1.0 without Host has no valid form in HTTP/1.1.
         writer.Add(hasHost ? " HTTP/1.1\r\n"u8 : " HTTP/1.0\r\n"u8);

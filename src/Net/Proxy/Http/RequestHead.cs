@@ -1,4 +1,6 @@
 using System.Text;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy.Http.Rules;
 
 namespace HaActors.Net.Proxy.Http;
 
@@ -16,8 +18,10 @@ internal enum RequestMethod : byte
 }
 
 /// <summary>The head of a request, RFC 9112 section 3. See <see cref="MessageHead"/>.</summary>
-internal sealed class RequestHead() : MessageHead(isAnswer: false)
+/// <param name="maxLength">The size of the largest head.</param>
+internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) : MessageHead(isAnswer: false)
 {
+    private readonly byte[] _normalizedHost = new byte[maxLength];
     private int _methodStart;
     private int _methodLength;
     private int _targetStart;
@@ -30,6 +34,12 @@ internal sealed class RequestHead() : MessageHead(isAnswer: false)
     private bool _isStream;
 
     public RequestMethod Method { get; private set; }
+
+    /// <summary>Whether rules match the normalized path and host, as <see cref="HttpSettings.NormalizesUri"/>.</summary>
+    public bool Normalizes { get; set; }
+
+    /// <summary>Empty until a rule reads the path.</summary>
+    public NormalizedTarget Normalized { get; } = new(maxLength);
 
     /// <summary>The target is an absolute URI: the host in it replaces the field (RFC 9112 section 3.2.2).</summary>
     public bool IsAbsolute => _authorityLength > 0;
@@ -57,6 +67,10 @@ internal sealed class RequestHead() : MessageHead(isAnswer: false)
 
     /// <summary>The path with its query.</summary>
     public ReadOnlySpan<byte> Url(ReadOnlySpan<byte> bytes) => _pathLength > 0 ? bytes.Slice(_pathStart, _pathLength + _queryLength) : Path(bytes);
+
+    /// <summary>See <see cref="UriNormalizer.Host"/>. The result is valid until the next call.</summary>
+    public ReadOnlySpan<byte> NormalizeHost(scoped ReadOnlySpan<byte> host, out int nameLength) =>
+        _normalizedHost.AsSpan(0, UriNormalizer.Host(host, _normalizedHost, out nameLength));
 
     /// <summary>
     /// The value of the first field of a name, in lower case, as the server will see it: with an absolute target that of Host is in the
@@ -91,6 +105,7 @@ internal sealed class RequestHead() : MessageHead(isAnswer: false)
     public HeadError Parse(Span<byte> bytes, bool isStream = false)
     {
         _isStream = isStream;
+        Normalized.Reset();
         var start = 0;
         while (bytes[start..].StartsWith("\r\n"u8))
             start += 2;

@@ -10,11 +10,12 @@ internal sealed class RequestKey
     private readonly byte[] _name;
     private readonly bool _isCookie;
     private readonly bool _isWhole;
+    private readonly bool _isHost;
 
     public RequestKey(StickKey on, string name)
     {
         var header = name.ToLowerInvariant();
-        (_isCookie, _isWhole) = (on == StickKey.Cookie, HeaderItems.IsSingle(header));
+        (_isCookie, _isWhole, _isHost) = (on == StickKey.Cookie, HeaderItems.IsSingle(header), header == "host");
         _name = Encoding.ASCII.GetBytes(_isCookie ? name : header);
     }
 
@@ -30,6 +31,8 @@ internal sealed class RequestKey
             return false;
         if (!_isWhole)
             value = HeaderItems.Last(value);
+        if (_isHost && head.Normalizes)
+            value = head.NormalizeHost(value, out var nameLength)[..nameLength];
         return true;
     }
 }

@@ -22,8 +22,9 @@ internal static class RequestRouting
         transaction.ClientGoesOn = head.KeepsAlive && !session.Client.IsStream;
         transaction.Account.Begin(http, head, bytes);
         transaction.Request.Begin(head, bytes);
+        head.Normalizes = http.Settings.NormalizesUri;
 
-        if (http.MonitorUri.Length > 0 && head.Path(bytes).SequenceEqual(http.MonitorUri))
+        if (http.MonitorUri.Length > 0 && IsMonitorRequest(new MessageView(bytes, head, head, 0, session, null), http.MonitorUri))
         {
             // HAProxy does not count it either, or every look of a watcher would be a request.
             transaction.Account.Drop();
@@ -76,6 +77,9 @@ internal static class RequestRouting
         transaction.AwaitAnswer(isRepeatable: head.IsIdempotent && transaction.Request.Body.IsAllRead, isFirst);
         transaction.Exchange.Ask(HashOf(backend, session, head, bytes), transaction.Request.Bound);
     }
+
+    private static bool IsMonitorRequest(in MessageView request, ReadOnlySpan<byte> uri) =>
+        request.RawPath.SequenceEqual(uri) || request.NormalizedPath.SequenceEqual(uri);
 
     /// <summary>Applies rules to the request, and has it answered if one of them does so in place of a server.</summary>
     private static unsafe bool IsAnswered(HttpTransaction transaction, RuleSet rules, ref MessageChanges? changes, int have, ref LoopBackend? chosen)

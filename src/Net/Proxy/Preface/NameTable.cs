@@ -19,6 +19,7 @@ internal sealed class NameTable
 
     public LoopBackend? Find(ReadOnlySpan<byte> name)
     {
+        name = name.TrimEnd((byte)'.');
         if (name.IsEmpty || name.Length > ClientHello.LongestName)
             return null;
         Span<char> text = stackalloc char[name.Length + 1];

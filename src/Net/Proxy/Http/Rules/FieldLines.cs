@@ -25,12 +25,12 @@ internal sealed class FieldLines(int room)
 
     /// <summary>Adds a line behind the others; false: there is no room for it.</summary>
     /// <param name="matched">What the rule's pattern has just matched.</param>
-    public bool Add(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default)
+    public bool Add(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default, UriForm form = default)
     {
         var writer = new HeadWriter(_bytes.AsSpan(Length));
         writer.Add(rule.Name);
         writer.Add(": "u8);
-        rule.Text.Write(ref writer, message, rule.Pattern, matched);
+        rule.Text.Write(ref writer, message, rule.Pattern, matched, form);
         writer.Add("\r\n"u8);
         if (writer.Overflowed)
             return false;

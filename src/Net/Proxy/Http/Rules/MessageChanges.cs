@@ -18,6 +18,12 @@ internal sealed class MessageChanges(int size)
     /// <summary>What rules have noted for others; it lasts from the request to its answer.</summary>
     public FieldLines Variables { get; } = new(LoopMemory.BufferMargin / 2);
 
+    /// <summary>The same variables, computed from the normalized path and host. Conditions and maps of request rules read them.</summary>
+    public FieldLines NormalizedVariables { get; } = new(LoopMemory.BufferMargin / 2);
+
+    /// <summary>The normalized form of the new path, once a rule has read it.</summary>
+    public NormalizedTarget Normalized { get; } = new(size);
+
     /// <summary>The path is a new one; the query belongs to it.</summary>
     public bool HasTarget => _targetLength > 0;
 
@@ -48,6 +54,7 @@ internal sealed class MessageChanges(int size)
         (_pathLength, _targetLength, SetsHost, SetsProtocol, SetsDate, Failed) = (0, 0, false, false, false, false);
         Headers.Clear();
         Variables.Take(variables);
+        NormalizedVariables.Clear();
     }
 
     /// <summary>Puts a header behind the others.</summary>
@@ -101,20 +108,17 @@ internal sealed class MessageChanges(int size)
     /// <summary>Notes a variable.</summary>
     public void SetVariable(CompiledRule rule, scoped in MessageView message)
     {
-        var before = Variables.Length;
-        Failed |= !Variables.Add(rule, message);
-        // As HAProxy: where there is nothing to note, such as a header that is missing, what was noted before stays.
-        if (Variables.Length == before + rule.Name.Length + ": \r\n".Length)
-            Variables.Cut(before);
-        else
-            Variables.Remove(rule.LowerName, before);
+        if (message.Request is { Normalizes: true })
+            SetVariable(NormalizedVariables, rule, message, UriForm.Normalized);
+        SetVariable(Variables, rule, message, UriForm.Forwarded);
     }
 
     /// <summary>Replaces the path; the query stays.</summary>
-    public void SetPath(CompiledRule rule, scoped in MessageView message)
+    /// <param name="matched">The text that the rule's pattern has just matched.</param>
+    public void SetPath(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched)
     {
         var writer = new HeadWriter(_next);
-        rule.Text.Write(ref writer, message, rule.Pattern, message.Path);
+        rule.Text.Write(ref writer, message, rule.Pattern, matched);
         var path = writer.Length;
         // Parts of a header may stand in it, which a request line must not be split by.
         var written = writer.Written;
@@ -123,6 +127,18 @@ internal sealed class MessageChanges(int size)
         Failed |= writer.Overflowed;
         (_target, _next) = (_next, _target);
         (_pathLength, _targetLength) = (path, writer.Length);
+        Normalized.Reset();
+    }
+
+    private void SetVariable(FieldLines variables, CompiledRule rule, scoped in MessageView message, UriForm form)
+    {
+        var before = variables.Length;
+        Failed |= !variables.Add(rule, message, form: form);
+        // As in HAProxy, an empty result, such as a missing header, leaves the previous value in place.
+        if (variables.Length == before + rule.Name.Length + ": \r\n".Length)
+            variables.Cut(before);
+        else
+            variables.Remove(rule.LowerName, before);
     }
 
     private void Remove(ReadOnlySpan<byte> name, scoped in MessageView message, int before)

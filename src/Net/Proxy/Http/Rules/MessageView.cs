@@ -28,14 +28,31 @@ internal readonly ref struct MessageView(ReadOnlySpan<byte> bytes, MessageHead h
     /// <summary>The client speaks TLS with us.</summary>
     public bool IsTls => session.Client.IsSecure;
 
-    /// <summary>Of a request.</summary>
-    public ReadOnlySpan<byte> Path => changes is { HasTarget: true } ? changes.Path : Request!.Path(Bytes);
+    /// <summary>The request's path as the client or a rule wrote it.</summary>
+    public ReadOnlySpan<byte> RawPath => changes is { HasTarget: true } ? changes.Path : Request!.Path(Bytes);
+
+    /// <summary>The request's path as the server receives it: see <see cref="NormalizedTarget.HasDotSegments"/>.</summary>
+    public ReadOnlySpan<byte> Path => Normalized is { HasDotSegments: true } target ? target.Path : RawPath;
+
+    public ReadOnlySpan<byte> NormalizedPath => Normalized is { Differs: true } target ? target.Path : RawPath;
+
+    /// <summary>The request's normalized target. With raw matching it never differs.</summary>
+    public NormalizedTarget Normalized
+    {
+        get
+        {
+            var target = changes is { HasTarget: true } ? changes.Normalized : Request!.Normalized;
+            if (Request!.Normalizes)
+                target.Load(RawPath, Query);
+            return target;
+        }
+    }
 
     /// <summary>Of a request, with its question mark; empty if there is none.</summary>
     public ReadOnlySpan<byte> Query => changes is { HasTarget: true } ? changes.Query : Request!.Query(Bytes);
 
     /// <summary>Of a request: the path with its query.</summary>
-    public ReadOnlySpan<byte> Url => changes is { HasTarget: true } ? changes.Target : Request!.Url(Bytes);
+    public ReadOnlySpan<byte> RawUrl => changes is { HasTarget: true } ? changes.Target : Request!.Url(Bytes);
 
     /// <summary>What rules have noted under a name; false: nothing.</summary>
     public bool TryVariable(scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
@@ -43,6 +60,14 @@ internal readonly ref struct MessageView(ReadOnlySpan<byte> bytes, MessageHead h
         value = default;
         var at = 0;
         return changes is not null && changes.Variables.Next(name, ref at, out value);
+    }
+
+    /// <summary>A variable as it would be if its rule had read the normalized path and host.</summary>
+    public bool TryNormalizedVariable(scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
+    {
+        value = default;
+        var at = 0;
+        return changes is not null && changes.NormalizedVariables.Next(name, ref at, out value);
     }
 
     /// <summary>

@@ -54,7 +54,11 @@ internal sealed class RuleSet(ImmutableArray<HttpRule> rules, EventLoop loop, bo
                     break;
                 case HttpAction.SetPath:
                 case HttpAction.ReplacePath when rule.Pattern!.Match(message.Path):
-                    changes.SetPath(rule, message);
+                    changes.SetPath(rule, message, message.Path);
+                    break;
+                // Second, so that the groups keep escapes such as %2F wherever the pattern matches without decoding.
+                case HttpAction.ReplacePath when message.Normalized.Differs && rule.Pattern!.Match(message.NormalizedPath):
+                    changes.SetPath(rule, message, message.NormalizedPath);
                     break;
                 case HttpAction.ReplacePath:
                     break;

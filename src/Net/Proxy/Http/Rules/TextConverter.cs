@@ -35,8 +35,11 @@ internal sealed class TextConverter
         };
     }
 
+    public bool IsMap => _map is not null;
+
     /// <summary>Changes what was written from a place on.</summary>
-    public void Apply(scoped ref HeadWriter writer, int start)
+    /// <returns>False if this is a map without an entry for the text.</returns>
+    public bool Apply(scoped ref HeadWriter writer, int start)
     {
         var text = writer.From(start);
         switch (_name)
@@ -51,10 +54,10 @@ internal sealed class TextConverter
                 _substitution!.Apply(ref writer, start);
                 break;
             case "map":
-                var found = _map!.Find(text) ?? _second;
+                var found = _map!.Find(text);
                 writer.Keep(start, 0, 0);
-                writer.Add(found);
-                break;
+                writer.Add(found ?? _second);
+                return found is not null;
             case "iif":
                 var holds = !text.IsEmpty && !text.SequenceEqual("0"u8);
                 writer.Keep(start, 0, 0);
@@ -65,6 +68,8 @@ internal sealed class TextConverter
                 writer.Keep(start, at, length);
                 break;
         }
+
+        return true;
     }
 
     /// <summary>The part of that number between the letters, from the end if it is negative; of <c>word</c>, empty ones do not count.</summary>

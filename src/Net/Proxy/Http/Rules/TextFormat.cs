@@ -92,26 +92,72 @@ public sealed class TextFormat
     /// <summary>Writes the text of a message. Places that need a request are empty in an answer.</summary>
     /// <param name="pattern">Of a text with groups.</param>
     /// <param name="matched">What it has just matched.</param>
-    internal void Write(scoped ref HeadWriter writer, scoped in MessageView message, CapturePattern? pattern = null, scoped ReadOnlySpan<byte> matched = default)
+    internal void Write(
+        scoped ref HeadWriter writer,
+        scoped in MessageView message,
+        CapturePattern? pattern = null,
+        scoped ReadOnlySpan<byte> matched = default,
+        UriForm form = UriForm.Forwarded)
     {
         foreach ((var part, var text, var converters) in _parts)
         {
-            var start = writer.Length;
             if (part == Part.Literal)
                 writer.Add(text);
-            else if (part is Part.Header or Part.FullHeader)
-                WriteHeader(ref writer, message, text, isWhole: part == Part.FullHeader);
-            else if (part == Part.Variable && message.TryVariable(text, out var noted))
-                writer.Add(noted);
             else if (part == Part.Group)
                 writer.Add(pattern!.Group(matched, text[0]));
-            else if (part < Part.Variable)
-                WriteConnection(ref writer, part, message);
-            else if (message.Request is not null)
-                WriteRequest(ref writer, part, message);
-            foreach (var converter in converters)
-                converter.Apply(ref writer, start);
+            else if (message.Request is { Normalizes: true } && Array.Exists(converters, static converter => converter.IsMap))
+                WriteMapped(ref writer, message, part, text, converters);
+            else
+                WriteSample(ref writer, message, part, text, converters, form);
         }
+    }
+
+    /// <summary>Looks up the normalized path or host. A host is tried with its port first; the last resort is the text as it was sent.</summary>
+    private static void WriteMapped(scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters)
+    {
+        var start = writer.Length;
+        if (IsHost(part, name) && WriteSample(ref writer, message, part, name, converters, UriForm.NormalizedWithPort))
+            return;
+        writer.Keep(start, 0, 0);
+        if (WriteSample(ref writer, message, part, name, converters, UriForm.Normalized))
+            return;
+        writer.Keep(start, 0, 0);
+        WriteSample(ref writer, message, part, name, converters, UriForm.Forwarded);
+    }
+
+    /// <returns>False if a map had no entry.</returns>
+    private static bool WriteSample(
+        scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters, UriForm form)
+    {
+        var start = writer.Length;
+        if (part is Part.Header or Part.FullHeader)
+            WriteHeader(ref writer, message, name, isWhole: part == Part.FullHeader);
+        else if (part == Part.Variable)
+            WriteVariable(ref writer, message, name, form);
+        else if (part < Part.Variable)
+            WriteConnection(ref writer, part, message);
+        else if (message.Request is not null)
+            WriteRequest(ref writer, part, message, form);
+        if (form != UriForm.Forwarded && IsHost(part, name))
+        {
+            var host = message.Request!.NormalizeHost(writer.From(start), out var nameLength);
+            writer.Keep(start, 0, 0);
+            writer.Add(form == UriForm.Normalized ? host[..nameLength] : host);
+        }
+
+        var isFound = true;
+        foreach (var converter in converters)
+            isFound &= converter.Apply(ref writer, start);
+        return isFound;
+    }
+
+    private static bool IsHost(Part part, ReadOnlySpan<byte> name) =>
+        part == Part.Host || (part is Part.Header or Part.FullHeader && name.SequenceEqual("host"u8));
+
+    private static void WriteVariable(scoped ref HeadWriter writer, scoped in MessageView message, ReadOnlySpan<byte> name, UriForm form)
+    {
+        if ((form != UriForm.Forwarded && message.TryNormalizedVariable(name, out var value)) || message.TryVariable(name, out value))
+            writer.Add(value);
     }
 
     private static void WriteConnection(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
@@ -142,18 +188,16 @@ public sealed class TextFormat
         writer.Add(isWhole ? last : HeaderItems.Last(last));
     }
 
-    private static void WriteRequest(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
+    private static void WriteRequest(scoped ref HeadWriter writer, Part part, scoped in MessageView message, UriForm form)
     {
         if (part == Part.Method)
             writer.Add(message.Request!.MethodText(message.Bytes));
-        else if (part == Part.Path)
-            writer.Add(message.Path);
-        else if (part == Part.Query)
-            writer.Add(message.Query);
-        else if (part == Part.Uri)
-            writer.Add(message.Url);
-        else
+        else if (part == Part.Host)
             WriteHeader(ref writer, message, "host"u8, isWhole: true);
+        if (part is Part.Path or Part.Uri)
+            writer.Add(form == UriForm.Forwarded ? message.Path : message.NormalizedPath);
+        if (part is Part.Query or Part.Uri)
+            writer.Add(form != UriForm.Forwarded && message.Normalized is { Differs: true } target ? target.Url[target.Path.Length..] : message.Query);
     }
 
     private static (Part, byte[], TextConverter[])? Place(string text)
