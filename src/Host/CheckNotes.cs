@@ -1,5 +1,6 @@
 using HaActors.Host.Config;
 using HaActors.Net.Model;
+using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Host;
 
@@ -19,6 +20,7 @@ internal static class CheckNotes
         .. IdleFrontends.Of(settings, interfaces),
         .. SessionLogs.Faults(settings),
         .. Certificates(settings, now),
+        .. UnusedCertificates(settings.Services),
     ];
 
     /// <summary>Said wherever a node has neither the cluster's key nor certificates.</summary>
@@ -29,6 +31,13 @@ internal static class CheckNotes
         settings.Vips.Select(vip => vip.Interface).Append(settings.Node.Interface).Distinct().Where(name => !interfaces.Has(name))
             .Select(name => $"there is no interface {name} on this machine, so nothing was compared with its addresses"
                 + (name == settings.Node.Interface ? "" : "; a node that starts here serves without it, and its VIPs wait until it comes"));
+
+    private static IEnumerable<string> UnusedCertificates(ServiceSettings settings) =>
+        from frontend in settings.Frontends
+        where frontend.Tls is not null
+        from certificate in new CertificateSelection(frontend.Tls!.Certificates).Unused
+        select $"ha.frontends.{frontend.Name}.tls.certificates: {certificate.ChainFile} is never used, because earlier certificates "
+            + "with the same key type have all its names. Remove it or list it first.";
 
     private static IEnumerable<string> Certificates(HostSettings settings, DateTime now)
     {

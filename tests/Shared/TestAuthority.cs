@@ -18,7 +18,7 @@ internal sealed class TestAuthority : IDisposable
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN=test authority {Guid.NewGuid():N}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
         _own = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddYears(-2), DateTimeOffset.UtcNow.AddYears(2));
         CaFile = Write("ca.pem", _own.ExportCertificatePem());
@@ -55,6 +55,20 @@ internal sealed class TestAuthority : IDisposable
         File.WriteAllBytes(pfx, whole.Export(X509ContentType.Pkcs12));
         return new IssuedCertificate(
             Write($"{name}.pem", whole.ExportCertificatePem()), Write($"{name}.key", key.ExportPkcs8PrivateKeyPem()), pfx);
+    }
+
+    /// <summary>Writes a revocation list in PEM form and returns its path, which is the same each time.</summary>
+    public string Revoke(params IssuedCertificate[] certificates)
+    {
+        var list = new CertificateRevocationListBuilder();
+        foreach (var issued in certificates)
+        {
+            using var certificate = X509CertificateLoader.LoadCertificateFromFile(issued.Certificate);
+            list.AddEntry(certificate);
+        }
+
+        var now = DateTimeOffset.UtcNow;
+        return Write("ca.crl", PemEncoding.WriteString("X509 CRL", list.Build(_own, 1, now.AddDays(1), HashAlgorithmName.SHA256, null, now.AddHours(-1))));
     }
 
     /// <summary>A certificate that vouches for itself, with its key; for the name and for 127.0.0.1.</summary>

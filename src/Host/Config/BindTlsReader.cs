@@ -13,9 +13,6 @@ internal static class BindTlsReader
 
     public static readonly IReadOnlyDictionary<string, TlsVersion> Versions = new Dictionary<string, TlsVersion> { ["1.2"] = TlsVersion.Tls12, ["1.3"] = TlsVersion.Tls13 };
 
-    // HAProxy's words for `verify` of a bind with a ca-file.
-    private static readonly Dictionary<string, bool> Verify = new() { ["required"] = true, ["optional"] = false };
-
     /// <summary>Null: the frontend does without TLS.</summary>
     /// <param name="http">Mode http.</param>
     public static TlsBindSettings? Read(Section section, bool http)
@@ -24,27 +21,29 @@ internal static class BindTlsReader
         // The default is what mode http speaks. What the servers of mode tcp speak is for the operator to say.
         var protocols = !http && ReferenceConf.Gives(section.Find("alpn")) ? [] : Protocols(section);
         var minimum = section.Choice("min-version", Versions);
-        var ca = section.Scalar("client-ca");
-        var required = section.Choice("client-verify", Verify);
+        var auth = ClientAuthReader.ReadDefault(section);
+        var settings = new TlsBindSettings([], protocols, minimum, auth.CaFile, auth.IsRequired)
+        {
+            ClientCrlFile = auth.CrlFile,
+            ClientAuthByName = ClientAuthReader.ReadNamed(section),
+            Algorithms = TlsAlgorithmReader.Read(section),
+            PrefersClientCiphers = section.Flag("prefer-client-ciphers"),
+            StrictSni = section.Flag("strict-sni"),
+            UsesTickets = section.Flag("tickets"),
+        };
         section.RejectUnknown();
-        if (ca is { Text.Length: > 0 } && PemFile.Certificates(section.Reading, ca) is not null)
-            section.Reading.NoteContent(ca.Path, Fingerprint(PemFile.Text(section.Reading, ca) ?? ""), ca.Text);
         if (files.Length == 0)
         {
-            if (ca is { Text.Length: > 0 })
-                section.Reading.Fail(ca, "needs certificates: without them the frontend does not speak TLS");
+            const string rule = "needs certificates: without them the frontend does not speak TLS";
+            if (section.Scalar("client-ca") is { Text.Length: > 0 } ca)
+                section.Reading.Fail(ca, rule);
+            else if (!settings.ClientAuthByName.IsEmpty)
+                section.Reading.Fail(section.Find("client-auth")!, rule);
             return null;
         }
 
         var certificates = files.Select(file => Certificate(section.Reading, file)).OfType<TlsCertificate>().ToImmutableArray();
-        return certificates.Length < files.Length
-            ? null
-            : new TlsBindSettings(
-                certificates,
-                protocols,
-                minimum,
-                string.IsNullOrEmpty(ca?.Text) ? null : ca.Text,
-                required);
+        return certificates.Length < files.Length ? null : settings with { Certificates = certificates };
     }
 
     /// <summary>The protocols of <c>alpn</c>, best first.</summary>
@@ -96,7 +95,11 @@ internal static class BindTlsReader
         var fingerprint = Fingerprint(text + keyText);
         if (isPartOfConfiguration)
             reading.NoteContent(file.Path, fingerprint, file.Text);
-        return new TlsCertificate(file.Text, key.Text, Names(chain[0]), fingerprint) { NotAfter = chain[0].NotAfter.ToUniversalTime() };
+        return new TlsCertificate(file.Text, key.Text, Names(chain[0]), fingerprint)
+        {
+            NotAfter = chain[0].NotAfter.ToUniversalTime(),
+            KeyAlgorithm = chain[0].GetKeyAlgorithm(),
+        };
     }
 
     private static bool Fits(string chainFile, string keyFile)
@@ -113,7 +116,7 @@ internal static class BindTlsReader
     }
 
     // RFC 9525: the names are those of the extension; the subject only counts where there is none.
-    private static ImmutableArray<string> Names(X509Certificate2 certificate)
+    public static ImmutableArray<string> Names(X509Certificate2 certificate)
     {
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(e => e.EnumerateDnsNames()).ToArray();
         if (names.Length == 0)

@@ -46,6 +46,9 @@ internal sealed class ConfigReading
         }
     }
 
+    /// <summary>The fingerprint that was noted for a file; empty if there is none.</summary>
+    public string ContentOf(string? file) => file is null ? "" : _contents.FindLast(content => content.Source == file)?.Value ?? "";
+
     /// <summary>A section was asked for its first key.</summary>
     public void NoteRead(Section section) => _sections.Add(section);
 

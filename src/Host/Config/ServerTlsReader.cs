@@ -11,12 +11,17 @@ internal static class ServerTlsReader
         var isEnabled = section.Flag("enabled");
         var trust = TlsReader.Trust(section);
         var certificate = section.Scalar("certificate");
+        var crlFile = ClientAuthReader.CrlFile(section, "crl-file");
+        if (crlFile is not null && isEnabled && !trust.Verify)
+            section.Reading.Fail(section.Scalar("crl-file")!, "needs verify = required");
         var settings = new TlsServerSettings(trust.Sni, trust.Verify, trust.CaFile)
         {
             Protocols = BindTlsReader.Protocols(section),
             Minimum = section.Choice("min-version", BindTlsReader.Versions),
             Certificate = certificate is { Text.Length: > 0 } ? BindTlsReader.Certificate(section.Reading, certificate) : null,
-            CaFingerprint = isEnabled && trust.CaFile is not null ? Fingerprint(section) : "",
+            Algorithms = TlsAlgorithmReader.Read(section),
+            CrlFile = crlFile,
+            CaFingerprint = (isEnabled && trust.CaFile is not null ? Fingerprint(section) : "") + section.Reading.ContentOf(crlFile),
         };
         section.RejectUnknown();
         return isEnabled ? settings : null;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Forwarding;
 
@@ -9,6 +10,8 @@ namespace HaActors.Net.Forwarding;
 public sealed class TwoPlanes(IDataPlane proxy, KernelForwarding kernel) : IDataPlane
 {
     public ClientGuard Guard => proxy.Guard;
+
+    public TicketKeyRing TicketKeys => proxy.TicketKeys;
 
     public void OpenFrontend(FrontendSettings frontend)
     {

@@ -17,7 +17,12 @@ public sealed record TlsServerSettings(string? Sni, bool Verify, string? CaFile)
     /// <summary>Lowest version of the protocol.</summary>
     public TlsVersion Minimum { get; init; } = TlsVersion.Tls12;
 
-    /// <summary>Of the content of <see cref="CaFile"/>, so that other authorities make other settings.</summary>
+    public TlsAlgorithms Algorithms { get; init; } = new();
+
+    /// <summary>Revocation lists for the servers' certificates (HAProxy <c>crl-file</c>); null: none.</summary>
+    public string? CrlFile { get; init; }
+
+    /// <summary>A hash of <see cref="CaFile"/> and <see cref="CrlFile"/>, so that new content changes the settings.</summary>
     public string CaFingerprint { get; init; } = "";
 
     /// <summary>By the protocols in the list, not by the identity of the list.</summary>
@@ -25,6 +30,7 @@ public sealed record TlsServerSettings(string? Sni, bool Verify, string? CaFile)
         other is not null
         && (Sni, Verify, CaFile, Certificate?.Fingerprint, Minimum, CaFingerprint)
             == (other.Sni, other.Verify, other.CaFile, other.Certificate?.Fingerprint, other.Minimum, other.CaFingerprint)
+        && (Algorithms, CrlFile) == (other.Algorithms, other.CrlFile)
         && Protocols.SequenceEqual(other.Protocols);
 
     public override int GetHashCode() => HashCode.Combine(Sni, Verify, CaFile, CaFingerprint);

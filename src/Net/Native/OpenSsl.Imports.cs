@@ -84,9 +84,6 @@ internal static unsafe partial class OpenSsl
     private static partial void SSL_CTX_set_verify(nint context, int mode, nint callback);
 
     [LibraryImport(Library)]
-    private static partial int SSL_CTX_set_session_id_context(nint context, byte* scope, uint length);
-
-    [LibraryImport(Library)]
     private static partial void SSL_CTX_set_alpn_select_cb(nint context, nint callback, nint argument);
 
     [LibraryImport(Library)]
@@ -112,9 +109,6 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Library)]
     private static partial nint SSL_set_SSL_CTX(nint connection, nint context);
-
-    [LibraryImport(Library)]
-    private static partial byte* SSL_get_servername(nint connection, int type);
 
     [LibraryImport(Library)]
     private static partial int SSL_do_handshake(nint connection);

@@ -43,7 +43,6 @@ internal static unsafe partial class OpenSsl
     private const int SetReadAhead = 41;            // SSL_CTRL_SET_READ_AHEAD
     private const int SetSessionCacheMode = 44;     // SSL_CTRL_SET_SESS_CACHE_MODE
     private const int SetServerName = 55;           // SSL_CTRL_SET_TLSEXT_HOSTNAME
-    private const int SetTicketKeys = 59;           // SSL_CTRL_SET_TLSEXT_TICKET_KEYS
     private const int SetLowestVersion = 123;       // SSL_CTRL_SET_MIN_PROTO_VERSION
     private const int PartialWrite = 1, MovingWriteBuffer = 2, ReleaseBuffers = 0x10;     // SSL_MODE_*
     private const int PemFile = 1;                  // SSL_FILETYPE_PEM
@@ -56,9 +55,6 @@ internal static unsafe partial class OpenSsl
 
     /// <summary>SSL_VERIFY_PEER, and with SSL_VERIFY_FAIL_IF_NO_PEER_CERT.</summary>
     public const int VerifyPeer = 1, VerifyRequired = 3;
-
-    /// <summary>Length of what <see cref="UseTicketKeys"/> takes: 16 bytes of name, 32 of MAC key, 32 of cipher key.</summary>
-    public const int TicketKeysLength = 80;
 
     [ThreadStatic]
     private static ulong _lastError;     // of this thread's last call that broke; 0: the socket's end
@@ -81,12 +77,6 @@ internal static unsafe partial class OpenSsl
 
     /// <summary>Sessions are kept in tickets by the client, not here.</summary>
     public static void KeepNoSessions(nint context) => _ = SSL_CTX_ctrl(context, SetSessionCacheMode, 0, null);
-
-    public static void UseTicketKeys(nint context, ReadOnlySpan<byte> keys)
-    {
-        fixed (byte* start = keys)
-            _ = SSL_CTX_ctrl(context, SetTicketKeys, keys.Length, start);
-    }
 
     /// <returns>Null: loaded; else OpenSSL's reason.</returns>
     public static string? UseCertificate(nint context, string chainFile, string keyFile)
@@ -114,13 +104,6 @@ internal static unsafe partial class OpenSsl
     }
 
     public static void SetVerify(nint context, int mode) => SSL_CTX_set_verify(context, mode, 0);
-
-    /// <summary>Sessions of different services must not be mixed up when clients show certificates.</summary>
-    public static void SetSessionScope(nint context, ReadOnlySpan<byte> scope)
-    {
-        fixed (byte* start = scope)
-            _ = SSL_CTX_set_session_id_context(context, start, (uint)scope.Length);
-    }
 
     /// <param name="callback">Called in the handshake: connection, alert (out), argument; returns 0, SSL_TLSEXT_ERR_OK.</param>
     public static void SetServerNameCallback(nint context, delegate* unmanaged<nint, int*, nint, int> callback, nint argument)
@@ -219,11 +202,7 @@ internal static unsafe partial class OpenSsl
             _ = SSL_CTX_set_alpn_protos(context, start, (uint)protocols.Length);
     }
 
-    public static void UseContext(nint connection, nint context) => _ = SSL_set_SSL_CTX(connection, context);
-
-    /// <summary>The name that the client asked for, in its own letters; empty: none.</summary>
-    public static ReadOnlySpan<byte> ServerName(nint connection) =>
-        MemoryMarshal.CreateReadOnlySpanFromNullTerminated(SSL_get_servername(connection, 0));
+    public static bool TryUseContext(nint connection, nint context) => SSL_set_SSL_CTX(connection, context) != 0;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static TlsResult Handshake(nint connection)

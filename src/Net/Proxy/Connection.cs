@@ -136,6 +136,9 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// <summary>The TLS handshake has selected HTTP/2 by ALPN.</summary>
     public bool HasNegotiatedHttp2 => _tls != 0 && OpenSsl.SelectedProtocol(_tls).SequenceEqual("h2"u8);
 
+    /// <summary>How the client was authenticated in the TLS handshake; null without TLS.</summary>
+    public ClientAuthPolicy? ClientAuth => ((_carrier ?? this)._secrets as TlsTerminator)?.PolicyOf(Tls);
+
     /// <summary>It carries one request, and ends with it.</summary>
     public bool IsStream => _stream is not null;
 

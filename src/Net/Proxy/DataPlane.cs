@@ -71,6 +71,8 @@ public sealed class DataPlane : IDataPlane
 
     internal MemoryBudget Http2Memory { get; }
 
+    public TicketKeyRing TicketKeys { get; } = new();
+
     public void OpenFrontend(FrontendSettings frontend)
     {
         lock (_lock)
@@ -79,7 +81,7 @@ public sealed class DataPlane : IDataPlane
             _frontends.TryGetValue(frontend.Name, out var known);
             var book = known ?? new FrontendBook(frontend.Name, _loops.Length, _open);
             // Before anything is opened: a certificate that cannot be used leaves all as it was.
-            var tls = frontend.Tls is null ? null : new TlsTerminator(frontend.Name, frontend.Tls);
+            var tls = frontend.Tls is null ? null : new TlsTerminator(frontend.Name, frontend.Tls, TicketKeys);
             // Not on the loops' threads: hundreds of regular expressions would hold up their traffic.
             HttpFrontend?[] http = [.. _loops.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
             ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Of(frontend, loop))];

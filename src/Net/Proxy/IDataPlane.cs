@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Http2;
+using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy;
 
@@ -50,6 +51,9 @@ public interface IDataPlane : IDisposable
 
     /// <summary>What is known of clients that do too much.</summary>
     ClientGuard Guard { get; }
+
+    /// <summary>The keys of TLS session tickets, for all frontends.</summary>
+    TicketKeyRing TicketKeys { get; }
 
     /// <summary>Begins anew with what was the most or the longest; counts go on.</summary>
     void ForgetMost();

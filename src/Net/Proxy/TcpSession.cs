@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Native;
+using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy;
 
@@ -36,6 +37,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
     private readonly Exchange _exchange;
     private readonly Tunnel _tunnel;
     private Phase _phase;
+
+    // The policy of the name that chose the backend. It differs from the handshake's if the ClientHello was too late or too large to inspect.
+    private ClientAuthPolicy? _routedPolicy;
     private long _deadline;     // of the phase, unless it is Passing
 
     /// <param name="index">Place in <see cref="EventLoop.TcpSessions"/>.</param>
@@ -182,6 +186,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         }
 
         _exchange.Backend ??= Frontend.ServerNames?.Find(name);
+        _routedPolicy = Frontend.AsksName ? Frontend.Tls?.PolicyFor(name) : null;
         if (Frontend.GreetingDelay == 0)
             Greet();
         else
@@ -247,6 +252,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
     {
         switch (Client.Handshake())
         {
+            case TlsResult.Done when _routedPolicy?.IsSatisfiedBy(Client.ClientAuth) == false:
+                End(SessionOutcome.HandshakeFailed);
+                break;
             case TlsResult.Done:
                 Ask();
                 break;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Tests.Fakes;
 
@@ -34,6 +35,8 @@ public sealed class FakeDataPlane : IDataPlane
     public void CloseFrontend(string frontend) => Frontends.TryRemove(frontend, out _);
 
     public ClientGuard Guard { get; } = new();
+
+    public TicketKeyRing TicketKeys { get; } = new();
 
     /// <summary>How often <see cref="ForgetMost"/> was called.</summary>
     public int Forgotten { get; private set; }

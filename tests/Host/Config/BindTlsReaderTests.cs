@@ -104,12 +104,68 @@ public sealed class BindTlsReaderTests : IDisposable
     [InlineData("""tls.min-version = "1.1" """, "ha.frontends.www.tls.min-version", "must be one of: 1.2, 1.3")]
     [InlineData("""tls.alpn = [""]""", "ha.frontends.www.tls.alpn[0]", "must be 1-255 characters of ASCII")]
     [InlineData("tls.client-verify = perhaps", "ha.frontends.www.tls.client-verify", "must be one of: required, optional")]
+    [InlineData("tls.ciphers = \"AES128-SHA:ECDHE-TYPO\"", "ha.frontends.www.tls.ciphers", "ECDHE-TYPO: this machine's OpenSSL does not know")]
+    [InlineData("tls.ciphers = \"AES128-SHA:!AES\"", "ha.frontends.www.tls.ciphers", "OpenSSL rejects this list")]
+    [InlineData("tls.ciphers = [TLS_AES_128_GCM_SHA256]", "ha.frontends.www.tls.ciphers[0]", "TLS_AES_128_GCM_SHA256: this machine's")]
+    [InlineData("tls.ciphersuites = [TLS_AES_128_GCM_SHA256, TYPO]", "ha.frontends.www.tls.ciphersuites[1]", "TYPO: this machine's")]
+    [InlineData("tls.groups = [X25519, P-255]", "ha.frontends.www.tls.groups[1]", "P-255: this machine's")]
     [InlineData("tls.crt = x", "ha.frontends.www.tls.crt", "unknown key")]
     public void Wrong_value_is_refused_with_path_and_rule(string frontend, string path, string rule)
     {
         var error = Reading.Bad(Text(frontend));
         Assert.Equal(path, error.Path);
         Assert.StartsWith(rule, error.Rule);
+    }
+
+    [Fact]
+    public void Default_algorithms_are_the_modern_ones_and_a_list_or_string_replaces_them()
+    {
+        var certificates = $"tls.certificates = [\"{_bundle}\"]";
+        Assert.Equal(TlsAlgorithms.Modern, Good(certificates).Tls!.Algorithms);
+        var tls = Good($$"""{{certificates}}, tls { ciphers = "HIGH:!aNULL", ciphersuites = [], groups = [X25519, P-256] }""").Tls!;
+        Assert.Equal(new TlsAlgorithms("HIGH:!aNULL", "", "X25519:P-256"), tls.Algorithms);
+    }
+
+    [Fact]
+    public void Entry_of_client_auth_inherits_the_files_and_requires_a_certificate()
+    {
+        var crl = _authority.Revoke();
+        var tls = Good($$"""
+            tls {
+              certificates = ["{{_bundle}}"], client-ca = "{{_authority.CaFile}}", client-crl = "{{crl}}", client-verify = none
+              client-auth.admin.names = [Admin.test, "*.admin.test"]
+            }
+            """).Tls!;
+        Assert.Null(tls.DefaultClientAuth.CaFile);
+        var entry = Assert.Single(tls.ClientAuthByName);
+        Assert.Equal(("admin.test *.admin.test", new ClientAuthSettings(_authority.CaFile, true, crl)), (string.Join(' ', entry.Names), entry.Auth));
+    }
+
+    [Theory]
+    [InlineData("client-auth.a.names = [a.test]", "client-auth.a.client-ca", "must be given here or in tls")]
+    [InlineData("client-ca = CA, client-auth.a { }", "client-auth.a.names", "must be given")]
+    [InlineData("client-ca = CA, client-auth.a.names = []", "client-auth.a.names", "must list at least one")]
+    [InlineData("client-ca = CA, client-auth.a.names = [\"a.*\"]", "client-auth.a.names[0]", "must be a host name")]
+    [InlineData("client-ca = CA, client-auth { a.names = [a.test], b.names = [A.test] }", "client-auth.b.names[0]", "is listed twice")]
+    [InlineData("client-ca = CA, client-auth.a { names = [a.test], strict-sni = true }", "client-auth.a.strict-sni", "unknown key")]
+    [InlineData("client-ca = CA, client-crl = CA", "client-crl", "must hold revocation lists")]
+    [InlineData("client-ca = CA, client-crl = /dev/zero", "client-crl", "must be an existing file")]
+    [InlineData("client-crl = CRL", "client-crl", "needs client-ca")]
+    public void Incomplete_client_authentication_is_refused(string keys, string path, string rule)
+    {
+        keys = keys.Replace("CRL", $"\"{_authority.Revoke()}\"").Replace("= CA", $"= \"{_authority.CaFile}\"");
+        var error = Reading.Bad(Text($$"""tls { certificates = ["{{_bundle}}"], {{keys}} }"""));
+        Assert.Equal($"ha.frontends.www.tls.{path}", error.Path);
+        Assert.StartsWith(rule, error.Rule);
+    }
+
+    [Fact]
+    public void New_revocation_list_is_a_change_of_the_configuration()
+    {
+        var text = Text($$"""tls { certificates = ["{{_bundle}}"], client-ca = "{{_authority.CaFile}}", client-crl = "{{_authority.Revoke()}}" }""");
+        var before = Reading.Text(text).Written;
+        _authority.Revoke(_issued);
+        Assert.Equal("ha.frontends.www.tls.client-crl", Assert.Single(ConfigChanges.Between(before, Reading.Text(text).Written).Paths));
     }
 
     [Fact]

@@ -17,6 +17,7 @@ public sealed class ErrorReplies(ImmutableDictionary<int, ImmutableArray<byte>> 
         [408] = "Request Timeout",
         [410] = "Gone",
         [414] = "URI Too Long",
+        [421] = "Misdirected Request",
         [429] = "Too Many Requests",
         [431] = "Request Header Fields Too Large",
         [500] = "Internal Server Error",

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Http.Rules;
+using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy.Http;
 
@@ -47,6 +48,13 @@ internal static class RequestRouting
             return;
         }
 
+        if (session.Frontend.Tls is { AuthenticatesByName: true } tls && !IsAuthenticatedForHost(tls, session.Client.ClientAuth, head, bytes))
+        {
+            // A browser that reused a connection for another name retries on a new one (RFC 9110 section 15.5.20).
+            transaction.Fail(421, SessionOutcome.BadRequest);
+            return;
+        }
+
         MessageChanges? changes = null;
         LoopBackend? chosen = null;
         if (!http.Rules.IsEmpty && IsAnswered(transaction, http.Rules, ref changes, have, ref chosen))
@@ -76,6 +84,21 @@ internal static class RequestRouting
         transaction.Exchange.Count(head.Length + transaction.Request.Body.TakeMoved(), 0);
         transaction.AwaitAnswer(isRepeatable: head.IsIdempotent && transaction.Request.Body.IsAllRead, isFirst);
         transaction.Exchange.Ask(HashOf(backend, session, head, bytes), transaction.Request.Bound);
+    }
+
+    /// <summary>The client chooses the Host header independently of the TLS server name, so the handshake alone protects nothing.</summary>
+    private static bool IsAuthenticatedForHost(TlsTerminator tls, ClientAuthPolicy? established, RequestHead head, ReadOnlySpan<byte> bytes)
+    {
+        head.TryValue(bytes, "host"u8, out var hosts);
+        // hdr(host) matches each comma-separated item, so any of them can select a backend.
+        for (var at = 0; at <= hosts.Length;)
+        {
+            var host = head.NormalizeHost(HeaderItems.Next(hosts, ref at), out var nameLength);
+            if (!tls.PolicyFor(host[..nameLength]).IsSatisfiedBy(established))
+                return false;
+        }
+
+        return true;
     }
 
     private static bool IsMonitorRequest(in MessageView request, ReadOnlySpan<byte> uri) =>

@@ -16,6 +16,8 @@ internal sealed class TlsConnector
         OpenSsl.SetOptions(Context, OpenSsl.NoRenegotiation | OpenSsl.TolerateTruncation);
         OpenSsl.SetMinimumVersion(Context, (int)settings.Minimum);
         OpenSsl.KeepNoSessions(Context);
+        if (OpenSsl.UseAlgorithms(Context, settings.Algorithms) is { } unsupported)
+            throw new ListenException($"ha.backends.{backend}.tls: ciphers, ciphersuites or groups: {unsupported}", Errno.Invalid);
         if (settings.Protocols.Length > 0)
             OpenSsl.OfferProtocols(Context, [.. settings.Protocols.SelectMany(protocol => Encoding.ASCII.GetBytes(protocol).Prepend((byte)protocol.Length))]);
         if (settings.Certificate is { } certificate && OpenSsl.UseCertificate(Context, certificate.ChainFile, certificate.KeyFile) is { } fault)
@@ -25,6 +27,8 @@ internal sealed class TlsConnector
         OpenSsl.SetVerify(Context, OpenSsl.VerifyPeer);
         if (OpenSsl.TrustAuthorities(Context, settings.CaFile, namesThem: false) is { } reason)
             throw new ListenException($"ha.backends.{backend}.tls.ca-file = {settings.CaFile}: {reason}", Errno.Invalid);
+        if (settings.CrlFile is { } crlFile && OpenSsl.UseRevocationLists(Context, crlFile) is { } unusable)
+            throw new ListenException($"ha.backends.{backend}.tls.crl-file = {crlFile}: {unusable}", Errno.Invalid);
     }
 
     ~TlsConnector()

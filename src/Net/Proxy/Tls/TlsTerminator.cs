@@ -1,5 +1,5 @@
+using System.Collections.Immutable;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
@@ -14,107 +14,155 @@ internal sealed unsafe class TlsTerminator
 {
     private const int Accepted = 0;         // SSL_TLSEXT_ERR_OK
     private const int NothingSaid = 3;      // SSL_TLSEXT_ERR_NOACK
+    private const int InternalError = 80;       // alerts: RFC 8446 section 6
+    private const int UnrecognizedName = 112;
 
-    private readonly nint[] _contexts;
-    private readonly Dictionary<string, nint> _byName = new(StringComparer.Ordinal);
+    // One for each set of certificates. Every handshake starts with the first, which also serves unknown names.
+    private readonly List<nint> _contexts = [];
+    private readonly ServerNameMap<nint> _contextByName = new(wildcardsSpanLabels: false);
+
+    // The first applies to names without a policy of their own.
+    private readonly ClientAuthPolicy[] _policies;
+    private readonly ServerNameMap<int> _policyByName = new(wildcardsSpanLabels: true);
+    private readonly TicketKeyRing _ticketKeys;
     private readonly byte[] _protocols;
+    private readonly bool _isStrict;
     private GCHandle _self;
 
     /// <param name="frontend">Name, for the error.</param>
     /// <exception cref="ListenException">A file cannot be used.</exception>
-    public TlsTerminator(string frontend, TlsBindSettings settings)
+    public TlsTerminator(string frontend, TlsBindSettings settings, TicketKeyRing ticketKeys)
     {
         _protocols = [.. settings.Protocols.SelectMany(protocol => Encoding.ASCII.GetBytes(protocol).Prepend((byte)protocol.Length))];
-        _contexts = new nint[settings.Certificates.Length];
+        (_ticketKeys, _isStrict) = (ticketKeys, settings.StrictSni);
         _self = GCHandle.Alloc(this, GCHandleType.Weak);
-        for (var i = 0; i < _contexts.Length; i++)
+
+        var auths = settings.ClientAuthByName.Select(entry => entry.Auth).Prepend(settings.DefaultClientAuth).Distinct().ToList();
+        _policies = [.. auths.Select(auth => new ClientAuthPolicy(frontend, auth))];
+        foreach (var entry in settings.ClientAuthByName)
         {
-            var certificate = settings.Certificates[i];
-            if (Prepare(_contexts[i] = OpenSsl.NewContext(server: true), frontend, certificate, settings) is { } reason)
-                throw new ListenException($"ha.frontends.{frontend}.tls: {certificate.ChainFile}: {reason}", Errno.Invalid);
-            foreach (var name in certificate.Names)
-                _byName.TryAdd(name, _contexts[i]);
+            foreach (var name in entry.Names)
+                _policyByName.Add(name, auths.IndexOf(entry.Auth));
         }
 
-        OpenSsl.SetServerNameCallback(_contexts[0], &OnServerName, GCHandle.ToIntPtr(_self));
+        var selection = new CertificateSelection(settings.Certificates);
+        var bySet = new Dictionary<string, nint>();
+        var first = ContextOf(selection.Default);
+        foreach (var (name, certificates) in selection.ByName)
+            _contextByName.Add(name, ContextOf(certificates));
+        // Loaded only so that a broken file is reported now, not when it comes into use.
+        foreach (var certificate in selection.Unused)
+            ContextOf([certificate]);
+        OpenSsl.SetClientHelloCallback(first, &OnClientHello, GCHandle.ToIntPtr(_self));
+        OpenSsl.SetServerNameCallback(first, &OnServerName, 0);
+        if (settings.UsesTickets)
+            OpenSsl.SetTicketKeyCallback(first, &OnTicketKey);
+        else
+            OpenSsl.DisableTickets(first);
+
+        nint ContextOf(ImmutableArray<TlsCertificate> certificates)
+        {
+            var files = string.Join('\0', certificates.Select(certificate => $"{certificate.ChainFile}\0{certificate.KeyFile}"));
+            return bySet.TryGetValue(files, out var known) ? known : bySet[files] = AddContext(frontend, certificates, settings);
+        }
     }
 
     // The last session that was made with the contexts has ended, or nobody ever used them.
     ~TlsTerminator()
     {
         foreach (var context in _contexts)
-        {
-            if (context != 0)
-                OpenSsl.FreeContext(context);
-        }
+            OpenSsl.FreeContext(context);
         if (_self.IsAllocated)
             _self.Free();
     }
 
+    /// <summary>Whether client authentication depends on the server name.</summary>
+    public bool AuthenticatesByName => _policies.Length > 1;
+
     /// <summary>TLS on an accepted socket; 0: no memory. The caller keeps this object until it has freed it.</summary>
     public nint Accept(int fd) => OpenSsl.Accept(_contexts[0], fd);
 
-    private string? Prepare(nint context, string frontend, TlsCertificate certificate, TlsBindSettings settings)
+    /// <param name="serverName">Empty if there is none.</param>
+    public ClientAuthPolicy PolicyFor(ReadOnlySpan<byte> serverName) => _policies[PolicyIndex(serverName)];
+
+    /// <summary>The policy of a connection that this object accepted; null before its ClientHello.</summary>
+    public ClientAuthPolicy? PolicyOf(nint connection) => OpenSsl.GetConnectionData(connection) is > 0 and var number ? _policies[number - 1] : null;
+
+    private int PolicyIndex(ReadOnlySpan<byte> serverName) => AuthenticatesByName && _policyByName.TryFind(serverName, out var index) ? index : 0;
+
+    private nint AddContext(string frontend, ImmutableArray<TlsCertificate> certificates, TlsBindSettings settings)
     {
+        var context = OpenSsl.NewContext(server: true);
+        _contexts.Add(context);
+        OpenSsl.SetContextData(context, GCHandle.ToIntPtr(_self));
         OpenSsl.SetOptions(context, OpenSsl.NoRenegotiation | OpenSsl.TolerateTruncation);
+        if (!settings.PrefersClientCiphers)
+            OpenSsl.SetOptions(context, OpenSsl.ServerPreference);
         OpenSsl.SetMinimumVersion(context, (int)settings.Minimum);
         OpenSsl.KeepNoSessions(context);
-        OpenSsl.SetSessionScope(context, Scope(frontend, settings));
-        OpenSsl.UseTicketKeys(context, TicketKeys.From(settings.Certificates[0].KeyFile));
+        // Only for a list that the operator wrote: DHE is slow, and OpenSSL's default list would offer it to every client.
+        if (settings.Algorithms.Ciphers.Length > 0)
+            OpenSsl.UseAutomaticDhParameters(context);
         if (_protocols.Length > 0)
             OpenSsl.SetProtocolCallback(context, &OnProtocols, GCHandle.ToIntPtr(_self));
-        if (OpenSsl.UseCertificate(context, certificate.ChainFile, certificate.KeyFile) is { } reason)
-            return reason;
-        if (settings.ClientAuthorities is not { } authorities)
-            return null;
-        OpenSsl.SetVerify(context, settings.RequiresClientCertificate ? OpenSsl.VerifyRequired : OpenSsl.VerifyPeer);
-        return OpenSsl.TrustAuthorities(context, authorities, namesThem: true);
-    }
-
-    // At most 32 bytes (SSL_MAX_SID_CTX_LENGTH); the same on every node. A session that goes on from a ticket is asked for no certificate, so
-    // a ticket from before another rule about certificates must not count.
-    private static byte[] Scope(string frontend, TlsBindSettings settings)
-    {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(Encoding.UTF8.GetBytes(frontend));
-        if (settings.ClientAuthorities is { } authorities && File.Exists(authorities))
+        if (OpenSsl.UseAlgorithms(context, settings.Algorithms) is { } unsupported)
+            throw new ListenException($"ha.frontends.{frontend}.tls: ciphers, ciphersuites or groups: {unsupported}", Errno.Invalid);
+        foreach (var certificate in certificates)
         {
-            hash.AppendData(settings.RequiresClientCertificate ? "\0required\0"u8 : "\0optional\0"u8);
-            hash.AppendData(File.ReadAllBytes(authorities));
+            if (OpenSsl.UseCertificate(context, certificate.ChainFile, certificate.KeyFile) is { } reason)
+                throw new ListenException($"ha.frontends.{frontend}.tls: {certificate.ChainFile}: {reason}", Errno.Invalid);
         }
 
-        return hash.GetHashAndReset();
+        return context;
     }
 
-    /// <summary>The context for a name: exact, then with a star for its first label, then the first.</summary>
-    private nint ContextFor(ReadOnlySpan<byte> serverName)
+    /// <summary>Selects the certificates and the client authentication for the name in a ClientHello.</summary>
+    /// <returns>0, or the alert that ends the handshake.</returns>
+    private int Select(nint connection)
     {
-        if (serverName.IsEmpty || serverName.Length > 253)
-            return _contexts[0];
-        Span<char> name = stackalloc char[serverName.Length];
-        Encoding.Latin1.GetChars(serverName, name);
-        for (var i = 0; i < name.Length; i++)
-            name[i] = char.ToLowerInvariant(name[i]);
-        var names = _byName.GetAlternateLookup<ReadOnlySpan<char>>();
-        if (names.TryGetValue(name, out var exact))
-            return exact;
-        var dot = name.IndexOf('.');
-        if (dot < 1)
-            return _contexts[0];
-        var wild = name[(dot - 1)..];
-        wild[0] = '*';
-        return names.TryGetValue(wild, out var any) ? any : _contexts[0];
+        // The second ClientHello after a HelloRetryRequest must not switch to another name's policy.
+        if (OpenSsl.GetConnectionData(connection) != 0)
+            return 0;
+        var name = OpenSsl.ClientHelloName(connection);
+        var isKnown = _contextByName.TryFind(name, out var context) && !name.IsEmpty;
+        if (!isKnown && _isStrict)
+            return UnrecognizedName;
+        if (isKnown && context != _contexts[0] && !OpenSsl.TryUseContext(connection, context))
+            return InternalError;
+        var policy = PolicyIndex(name);
+        return _policies[policy].TryApply(connection, name) && OpenSsl.TrySetConnectionData(connection, policy + 1) ? 0 : InternalError;
     }
 
     [UnmanagedCallersOnly]
-    private static int OnServerName(nint connection, int* alert, nint self)
+    private static int OnClientHello(nint connection, int* alert, nint self)
     {
-        if (GCHandle.FromIntPtr(self).Target is not TlsTerminator terminator)
-            return NothingSaid;
-        var context = terminator.ContextFor(OpenSsl.ServerName(connection));
-        if (context != terminator._contexts[0])
-            OpenSsl.UseContext(connection, context);
-        return Accepted;
+        var failure = GCHandle.FromIntPtr(self).Target is TlsTerminator terminator ? terminator.Select(connection) : InternalError;
+        if (failure == 0)
+            return 1;
+        *alert = failure;
+        return 0;
+    }
+
+    // Acknowledges the name, as RFC 6066 section 3 requires of a server that has used it.
+    [UnmanagedCallersOnly]
+    private static int OnServerName(nint connection, int* alert, nint argument) => Accepted;
+
+    [UnmanagedCallersOnly]
+    private static int OnTicketKey(nint connection, byte* keyName, byte* iv, nint cipher, nint mac, int encrypts)
+    {
+        const int failed = -1, noKey = 0, done = 1, renew = 2;
+        if (GCHandle.FromIntPtr(OpenSsl.GetContextData(connection)).Target is not TlsTerminator terminator)
+            return failed;
+        var name = new Span<byte>(keyName, OpenSsl.TicketNameLength);
+        var current = terminator._ticketKeys.Current;
+        if ((encrypts != 0 ? current : terminator._ticketKeys.Find(name)) is not { } key)
+            return noKey;
+        if (!OpenSsl.TryUseTicketKey(cipher, mac, key.CipherKey, key.MacKey, iv, encrypts != 0))
+            return failed;
+        if (encrypts != 0)
+            key.Name.CopyTo(name);
+        // TLS 1.3 clients use a ticket only once (RFC 8446 appendix C.4).
+        return encrypts == 0 && (key != current || OpenSsl.Version(connection) == (int)TlsVersion.Tls13) ? renew : done;
     }
 
     [UnmanagedCallersOnly]

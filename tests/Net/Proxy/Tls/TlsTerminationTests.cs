@@ -230,22 +230,6 @@ public sealed class TlsTerminationTests : IDisposable
         Assert.True(client.IsAuthenticated);
     }
 
-    [Fact]
-    public void Ticket_of_one_node_is_taken_by_another_with_the_same_key()
-    {
-        var certificate = _authority.ForBind("localhost");
-        using var one = Plane(certificates: certificate);
-        using var other = Plane(certificates: certificate);
-        using var stranger = Plane(certificates: _authority.ForBind("localhost"));
-        foreach (var plane in new[] { one, other, stranger })
-            Greet(plane);
-
-        var session = Path.Combine(_authority.Folder, "session");
-        Assert.Contains("New, TLSv1.3", OpenSsl(one, $"-sess_out {session}"));
-        Assert.Contains("Reused, TLSv1.3", OpenSsl(other, $"-sess_in {session}"));
-        Assert.Contains("New, TLSv1.3", OpenSsl(stranger, $"-sess_in {session}"));
-    }
-
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]

@@ -1,0 +1,76 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+
+namespace HaActors.Net.Proxy.Tls;
+
+/// <summary>One way to authenticate clients, with its CAs and revocation lists loaded. Shared by all loops.</summary>
+internal sealed class ClientAuthPolicy
+{
+    // 0: clients are not asked for a certificate.
+    private readonly nint _trust;
+
+    // A resumed session verifies no certificate. A ticket therefore counts only under the same frontend, rule, CAs and revocation lists.
+    // The hash is the same on every node.
+    private readonly byte[] _scope;
+
+    /// <exception cref="ListenException">A file cannot be used.</exception>
+    public ClientAuthPolicy(string frontend, ClientAuthSettings settings)
+    {
+        Settings = settings;
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Encoding.UTF8.GetBytes(frontend));
+        if (settings.CaFile is { } caFile)
+        {
+            _trust = OpenSsl.NewContext(server: true);
+            hash.AppendData(settings.IsRequired ? "\0required\0"u8 : "\0optional\0"u8);
+            Load(frontend, hash, caFile, () => OpenSsl.TrustAuthorities(_trust, caFile, namesThem: true));
+            if (settings.CrlFile is { } crlFile)
+                Load(frontend, hash, crlFile, () => OpenSsl.UseRevocationLists(_trust, crlFile));
+        }
+
+        _scope = hash.GetHashAndReset();
+    }
+
+    ~ClientAuthPolicy()
+    {
+        if (_trust != 0)
+            OpenSsl.FreeContext(_trust);
+    }
+
+    public ClientAuthSettings Settings { get; }
+
+    /// <summary>Whether a connection that was established under another policy may use the names of this one.</summary>
+    public bool IsSatisfiedBy(ClientAuthPolicy? established) => _trust == 0 || Settings == established?.Settings;
+
+    /// <summary>Applies the policy to a handshake. Its session can be resumed only for the same name (RFC 6066 section 3).</summary>
+    /// <returns>False if memory ran out.</returns>
+    public bool TryApply(nint connection, ReadOnlySpan<byte> serverName)
+    {
+        Span<byte> scope = stackalloc byte[_scope.Length];
+        _scope.CopyTo(scope);
+        BinaryPrimitives.WriteUInt64LittleEndian(scope, StableHash.Of(serverName));
+        return OpenSsl.TrySetSessionScope(connection, scope)
+            && (_trust == 0 || OpenSsl.RequestClientCertificate(connection, _trust, Settings.IsRequired));
+    }
+
+    private static void Load(string frontend, IncrementalHash hash, string file, Func<string?> load)
+    {
+        string? reason;
+        try
+        {
+            // Hashed first: if the file is replaced in between, the next reload still changes the scope.
+            hash.AppendData(File.ReadAllBytes(file));
+            reason = load();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            reason = error.Message;
+        }
+
+        if (reason is not null)
+            throw new ListenException($"ha.frontends.{frontend}.tls: {file}: {reason}", Errno.Invalid);
+    }
+}

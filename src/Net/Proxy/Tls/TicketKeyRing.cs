@@ -1,0 +1,30 @@
+namespace HaActors.Net.Proxy.Tls;
+
+/// <summary>
+/// The session ticket keys of a node: one that encrypts new tickets, and all whose tickets are accepted. It starts with one random key.
+/// Event loops read it without locks while its owner replaces the keys.
+/// </summary>
+public sealed class TicketKeyRing
+{
+    // The first key encrypts.
+    private volatile TicketKey[] _keys = [TicketKey.Generate()];
+
+    /// <summary>The key that encrypts new tickets.</summary>
+    public TicketKey Current => _keys[0];
+
+    /// <summary>All keys whose tickets are accepted, <see cref="Current"/> first.</summary>
+    public IReadOnlyList<TicketKey> All => _keys;
+
+    public void Replace(TicketKey current, IEnumerable<TicketKey> accepted) => _keys = [.. accepted.Prepend(current).DistinctBy(key => key.Id)];
+
+    internal TicketKey? Find(ReadOnlySpan<byte> name)
+    {
+        foreach (var key in _keys)
+        {
+            if (key.Name.SequenceEqual(name))
+                return key;
+        }
+
+        return null;
+    }
+}

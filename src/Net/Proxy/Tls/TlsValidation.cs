@@ -1,0 +1,35 @@
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+
+namespace HaActors.Net.Proxy.Tls;
+
+/// <summary>Tries settings on this machine's OpenSSL, so that a configuration check finds what a start would refuse.</summary>
+public static class TlsValidation
+{
+    public static bool IsSupported(TlsAlgorithms algorithms) => Try(context => OpenSsl.UseAlgorithms(context, algorithms)) is null;
+
+    /// <returns>Null if the file holds revocation lists, otherwise OpenSSL's reason.</returns>
+    public static string? CheckRevocationLists(string file) => Try(context => OpenSsl.UseRevocationLists(context, file));
+
+    private static string? Try(Func<nint, string?> apply)
+    {
+        nint context;
+        try
+        {
+            context = OpenSsl.NewContext(server: true);
+        }
+        catch (DllNotFoundException)
+        {
+            return "libssl.so.3 is not installed";
+        }
+
+        try
+        {
+            return apply(context);
+        }
+        finally
+        {
+            OpenSsl.FreeContext(context);
+        }
+    }
+}
