@@ -11,7 +11,8 @@ internal static class ImportCheck
     // RFC 5737: an address for documentation, which no file has. The node's own settings are not the import's.
     private const string Node = "\nha.node { name = import, interface = import, address = 192.0.2.1 }\n";
 
-    private static readonly string[] Files = ["certificates", "certificate", "client-ca", "ca-file", "error-files", "script-user"];
+    private static readonly string[] Files =
+        ["certificates", "certificate", "client-ca", "client-crl", "client-auth", "ca-file", "crl-file", "error-files", "script-user"];
 
     /// <param name="root">What is written, with the block <c>ha</c>.</param>
     public static void Clean(HoconBlock root, Remarks remarks)

@@ -6,30 +6,34 @@ namespace HaActors.Host.Import.Haproxy;
 /// <summary>A <c>bind</c> line: where it listens, and what it says of its connections.</summary>
 /// <param name="Certificates">Empty: without TLS.</param>
 internal sealed record BindImport(
-    ImmutableArray<string> Endpoints, ImmutableArray<string> Certificates, ImmutableArray<string> Alpn,
-    string? MinVersion, string? ClientCa, string? ClientVerify, bool AcceptProxy, bool DeferAccept)
+    ImmutableArray<string> Endpoints, ImmutableArray<BindCertificate> Certificates, ImmutableArray<string> Alpn,
+    string? MinVersion, TlsOptionImport Options, bool AcceptProxy, bool DeferAccept)
 {
     // Options with a value that nothing is missed without.
     private static readonly string[] Valued =
     [
-        "name", "maxconn", "backlog", "process", "thread", "mss", "id", "ciphers", "ciphersuites", "curves", "ecdhe", "user", "group", "mode", "uid", "gid", "tcp-ut", "nice", "npn",
-        "level", "severity-output", "namespace", "shards", "generate-certificates", "ca-sign-file", "ca-sign-pass", "ssl-max-ver", "tls-ticket-keys", "ca-verify-file", "crt-ignore-err",
+        "name", "maxconn", "backlog", "process", "thread", "mss", "id", "user", "group", "mode", "uid", "gid", "tcp-ut", "nice", "npn",
+        "level", "severity-output", "namespace", "shards", "generate-certificates", "ca-sign-file", "ca-sign-pass", "ssl-max-ver", "tls-ticket-keys", "crt-ignore-err",
         "ca-ignore-err", "sigalgs", "client-sigalgs", "cc", "guid-prefix", "idle-ping", "default-crt",
     ];
 
     /// <summary>The line for which it must not be open to everybody; null: it may be.</summary>
     public Statement? Closed { get; private init; }
 
+    /// <summary>The names whose client authentication is not that of the first certificate.</summary>
+    public ImmutableArray<(string Name, ClientAuthImport Auth)> AuthByName { get; private init; } = [];
+
     /// <summary>What must be the same of all binds of a frontend here.</summary>
-    public BindKind Kind => Certificates.IsEmpty ? new(false, null, null, AcceptProxy)
-        : ClientVerify is null or "none" || ClientCa is null ? new(true, null, null, AcceptProxy)
-        : new(true, ClientCa, ClientVerify, AcceptProxy);
+    public BindKind Kind => Certificates.IsEmpty
+        ? new(false, new(), "", new(), AcceptProxy)
+        : new(true, Certificates[0].Auth, string.Join(' ', AuthByName), Options, AcceptProxy);
 
     /// <summary>Null if nothing of the line can be carried over, which is said then.</summary>
     public static BindImport? Read(Statement line, HaproxyGlobals global, LocalSockets sockets, Remarks remarks)
     {
         var endpoints = BindAddresses.Read(line, sockets, remarks);
-        var bind = new BindImport(endpoints, [], [], TlsVersions.Lowest(line, remarks) ?? global.MinTls, null, null, false, false);
+        var bind = new BindImport(endpoints, [], [], TlsVersions.Lowest(line, remarks) ?? global.MinTls, global.BindTls, false, false);
+        var auth = new ClientAuthImport();
         var isTls = false;
         for (var i = 2; i < line.Words.Length; i++)
         {
@@ -40,11 +44,11 @@ internal sealed record BindImport(
                     isTls = true;
                     break;
                 case "crt":
-                    bind = bind with { Certificates = bind.Certificates.Add(global.Certificate(value)) };
+                    bind = bind with { Certificates = bind.Certificates.Add(new(global.Certificate(value), new(), [])) };
                     i++;
                     break;
                 case "crt-list":
-                    bind = bind with { Certificates = [.. bind.Certificates, .. CertificateList(line, value, global, remarks)] };
+                    bind = bind with { Certificates = [.. bind.Certificates, .. CertificateListImport.Read(line, value, global, remarks)] };
                     i++;
                     break;
                 case "alpn":
@@ -57,13 +61,20 @@ internal sealed record BindImport(
                     remarks.Add(line, $"bind … proto {value}: HTTP/2 and HTTP/1.1 are spoken");
                     i++;
                     break;
-                case "ca-file":
-                    bind = bind with { ClientCa = global.Authority(value) };
+                case "ca-file" or "ca-verify-file":
+                    auth = auth with { CaFile = global.Authority(value) };
                     i++;
                     break;
                 case "verify":
-                    bind = bind with { ClientVerify = value };
+                    auth = auth with { Verify = value };
                     i++;
+                    break;
+                case "crl-file":
+                    auth = auth with { CrlFile = global.Authority(value) };
+                    i++;
+                    break;
+                case "ciphers" or "ciphersuites" or "curves" or "ecdhe":
+                    bind = bind with { Options = bind.Options.With(line[i++], value, line, remarks) };
                     break;
                 case "accept-proxy":
                     bind = bind with { AcceptProxy = true };
@@ -71,16 +82,17 @@ internal sealed record BindImport(
                 case "defer-accept":
                     bind = bind with { DeferAccept = true };
                     break;
-                case "crl-file" or "interface":
-                    remarks.Add(line, line[i] == "crl-file"
-                        ? $"bind … crl-file {value}: certificates that were taken back are not known here; the frontend listens on loopback only until bind is written anew"
-                        : $"bind … interface {value}: write bind with an address of {value}; until then the frontend listens on loopback only");
+                case "interface":
+                    remarks.Add(line, $"bind … interface {value}: write bind with an address of {value}; until then the frontend listens on loopback only");
                     bind = bind with { Closed = line };
                     i++;
                     break;
                 case "ssl-min-ver" or "proto":
                 case var option when Valued.Contains(option):
                     i++;
+                    break;
+                default:
+                    bind = bind with { Options = bind.Options.With(line[i], value, line, remarks) };
                     break;
             }
         }
@@ -91,22 +103,24 @@ internal sealed record BindImport(
             return null;
         }
 
-        return endpoints.IsEmpty ? null : bind with { Certificates = isTls ? bind.Certificates : [], Alpn = isTls ? bind.Alpn : [] };
-    }
-
-    /// <summary>A certificate a line, with options in brackets and names behind it.</summary>
-    private static ImmutableArray<string> CertificateList(Statement line, string file, HaproxyGlobals global, Remarks remarks)
-    {
-        var lines = PatternFile.Lines(global.Certificate(file));
-        if (lines is null)
-            remarks.Add(line, $"bind … crt-list {file}: cannot be read here: import where it is, or write its files into tls.certificates");
-        return [.. lines?.Select(each => global.Certificate(each.Split([' ', '\t', '['], 2)[0])) ?? []];
+        if (endpoints.IsEmpty)
+            return null;
+        if (!isTls)
+            return bind with { Certificates = [], Alpn = [] };
+        bind = bind with { Certificates = [.. bind.Certificates.Select(certificate => certificate with { Auth = certificate.Auth.Over(auth) })] };
+        return CertificateListImport.AuthByName(bind.Certificates, line, remarks) is { } byName
+            ? bind with { AuthByName = byName }
+            : bind with { Closed = line };
     }
 }
 
 /// <summary>What sets the binds of one frontend apart.</summary>
-/// <param name="ClientCa">Null: clients are asked for no certificate.</param>
-internal sealed record BindKind(bool IsTls, string? ClientCa, string? ClientVerify, bool AcceptProxy);
+/// <param name="AuthByName">The client authentication of single names, as text that can be compared; empty if there is none.</param>
+internal sealed record BindKind(bool IsTls, ClientAuthImport Auth, string AuthByName, TlsOptionImport Options, bool AcceptProxy)
+{
+    /// <summary>Null: clients are asked for no certificate.</summary>
+    public string? ClientCa => Auth.CaFile;
+}
 
 /// <summary>The addresses of a <c>bind</c> line (configuration manual, section 4.2, bind; 5.1, v4v6 and v6only).</summary>
 internal static class BindAddresses

@@ -61,8 +61,9 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         // What clients came to is known from the proxy in front, if there is one.
         ImmutableArray<string> ports = kind.AcceptProxy ? [] : [.. endpoints.Select(PortOf).Distinct()];
         ImmutableArray<string> addresses = kind.AcceptProxy ? [] : [.. endpoints.Select(AddressOf).Where(address => address is not ("*" or "::")).Distinct()];
+        var hasCertificate = kind is { Auth: { Verify: "required", CaFile: not null }, AuthByName: "" };
         var facts = new FrontendFacts(
-            section.Name, section.IsHttp, kind.IsTls, ports, addresses, kind.ClientVerify == "required", file.BackendName, file.Userlists, file.Variables, file.Rates);
+            section.Name, section.IsHttp, kind.IsTls, ports, addresses, hasCertificate, file.BackendName, file.Userlists, file.Variables, file.Rates);
         var block = ha.Block("frontends").Block(name, section.Head);
         // The order of keys is that in which they are first set.
         block.List("bind", endpoints);
@@ -105,15 +106,13 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
 
     private static void WriteTls(HoconBlock tls, ImmutableArray<BindImport> binds)
     {
-        tls.List("certificates", binds.SelectMany(bind => bind.Certificates).Distinct());
+        tls.List("certificates", binds.SelectMany(bind => bind.Certificates).Select(certificate => certificate.File).Distinct());
         if (binds.SelectMany(bind => bind.Alpn).Distinct().ToArray() is { Length: > 0 } alpn)
             tls.List("alpn", alpn);
         if (binds.Any(bind => bind.MinVersion is not null))
             tls.Text("min-version", binds.Select(bind => bind.MinVersion).OfType<string>().First());
-        if (binds.FirstOrDefault(bind => bind.ClientCa is not null && bind.ClientVerify is not null and not "none") is { } asking)
-        {
-            tls.Text("client-ca", asking.ClientCa!);
-            tls.Set("client-verify", asking.ClientVerify!);
-        }
+        // Binds of one kind agree on the rest.
+        binds[0].Options.Write(tls);
+        CertificateListImport.Write(tls, binds[0].Kind.Auth, binds[0].AuthByName);
     }
 }

@@ -24,6 +24,12 @@ internal sealed class HaproxyGlobals(HoconBlock ha, Remarks remarks)
     /// <summary>Lowest version of TLS for clients where it is not the usual one; null: it is.</summary>
     public string? MinTls { get; private set; }
 
+    /// <summary>The defaults from <c>ssl-default-bind-*</c>.</summary>
+    public TlsOptionImport BindTls { get; private set; } = new();
+
+    /// <summary>The defaults from <c>ssl-default-server-*</c>.</summary>
+    public TlsOptionImport ServerTls { get; private set; } = new();
+
     /// <summary>A certificate's file by its whole path.</summary>
     public string Certificate(string file) => Path.Combine(_certificates, file);
 
@@ -56,6 +62,13 @@ internal sealed class HaproxyGlobals(HoconBlock ha, Remarks remarks)
                     break;
                 case "ssl-default-bind-options":
                     MinTls = TlsVersions.Lowest(line, remarks) ?? MinTls;
+                    BindTls = line.Words.Aggregate(BindTls, (options, word) => options.With(word, "", line, remarks));
+                    break;
+                case "ssl-default-bind-ciphers" or "ssl-default-bind-ciphersuites" or "ssl-default-bind-curves":
+                    BindTls = BindTls.With(line.Keyword.Split('-')[^1], line[1], line, remarks);
+                    break;
+                case "ssl-default-server-ciphers" or "ssl-default-server-ciphersuites" or "ssl-default-server-curves":
+                    ServerTls = ServerTls.With(line.Keyword.Split('-')[^1], line[1], line, remarks);
                     break;
                 case "tune.bufsize" when int.TryParse(line[1], out var size) && size > NodeSettings.LeastBufferSize:
                     ha.Block("node").Set("bufsize", $"{Math.Min(size, NodeSettings.MostBufferSize)}", line);

@@ -59,6 +59,8 @@ internal sealed class ServerImport
 
     public Statement Line { get; }
 
+    public TlsOptionImport DefaultTlsOptions => _file.Global.ServerTls;
+
     /// <summary>Its check; one that follows another has none of its own.</summary>
     public bool IsChecked => Has("check") && !_values.ContainsKey("track");
 

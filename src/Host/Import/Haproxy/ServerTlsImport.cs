@@ -9,7 +9,9 @@ namespace HaActors.Host.Import.Haproxy;
 /// </summary>
 internal static partial class ServerTlsImport
 {
-    private static readonly string[] Words = ["verify", "ca-file", "sni", "verifyhost", "alpn", "crt", "ssl-min-ver", "crl-file"];
+    private static readonly string[] AlgorithmWords = ["ciphers", "ciphersuites", "curves"];
+
+    private static readonly string[] Words = ["verify", "ca-file", "sni", "verifyhost", "alpn", "crt", "ssl-min-ver", "crl-file", .. AlgorithmWords];
 
     public static void Write(HoconBlock backend, ImmutableArray<ServerImport> servers, Remarks remarks)
     {
@@ -35,8 +37,11 @@ internal static partial class ServerTlsImport
             tls.Text("certificate", certificate);
         if (first.Word("ssl-min-ver") == "TLSv1.3")
             tls.Text("min-version", "1.3");
-        if (first.Word("crl-file") is { } revoked)
-            remarks.Add(first.Line, $"server {first.Name} … crl-file {revoked}: certificates that were taken back are not known; a ca-file of authorities whose certificates end soon helps");
+        if (first.Word("crl-file") is { } crlFile && first.Word("verify") != "none")
+            tls.Text("crl-file", crlFile);
+        AlgorithmWords.Where(word => first.Word(word) is not null)
+            .Aggregate(first.DefaultTlsOptions, (options, word) => options.With(word, first.Word(word)!, first.Line, remarks))
+            .Write(tls);
     }
 
     /// <summary>What the check of a server becomes if it goes through TLS: that of its traffic unless it goes elsewhere, or <c>check-ssl</c>.</summary>

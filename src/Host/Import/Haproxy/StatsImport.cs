@@ -56,7 +56,7 @@ internal static class StatsImport
         if (logins.Length > 0)
             pages.List(admin is null ? "viewers" : "auth", logins);
         if (bind.Certificates.Length > 0)
-            pages.Text("certificate", bind.Certificates[0], at);
+            pages.Text("certificate", bind.Certificates[0].File, at);
         if (admin is not null && logins.Length == 0)
             file.Remarks.Add(admin, $"{admin}: the live page is read-only without a login; name one in admin.http.auth, or use pbm lb set-server");
         return true;

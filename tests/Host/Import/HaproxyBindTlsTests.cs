@@ -1,0 +1,114 @@
+using System.Net;
+using HaActors.Net.Model;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Import;
+
+public sealed class HaproxyBindTlsTests : IDisposable
+{
+    private readonly TestAuthority _authority = new();
+
+    public void Dispose() => _authority.Dispose();
+
+    [Fact]
+    public void Options_of_global_and_bind_are_imported()
+    {
+        var import = Import($"crt {Bundle("a.test")} curves X25519:P-256 strict-sni ca-file ca.pem verify required crl-file ca.crl", """
+                ssl-default-bind-ciphers ECDHE-RSA-AES256-GCM-SHA384:NO-SUCH-CIPHER:!aNULL
+                ssl-default-bind-ciphersuites TLS_AES_256_GCM_SHA384
+                ssl-default-bind-curves P-384
+                ssl-default-bind-options prefer-client-ciphers no-tls-tickets
+            """);
+
+        var frontend = Assert.Single(import.Good().Frontends);
+        var tls = frontend.Tls!;
+        Assert.Equal(new TlsAlgorithms("ECDHE-RSA-AES256-GCM-SHA384:!aNULL", "TLS_AES_256_GCM_SHA384", "X25519:P-256"), tls.Algorithms);
+        Assert.Equal((true, true, false), (tls.StrictSni, tls.PrefersClientCiphers, tls.UsesTickets));
+        Assert.Equal(new ClientAuthSettings(_authority.CaFile, true, _authority.Revoke()), tls.DefaultClientAuth);
+        Assert.Equal(IPAddress.Any, Assert.Single(frontend.Binds).Address);
+        Assert.Empty(import.Remarks);
+    }
+
+    [Fact]
+    public void List_without_a_supported_cipher_is_reported()
+    {
+        var import = Import($"crt {Bundle("a.test")} ciphers NO-SUCH-CIPHER:!aNULL");
+        Assert.Equal(TlsAlgorithms.Modern, Assert.Single(import.Good().Frontends).Tls!.Algorithms);
+        Assert.Contains("NO-SUCH-CIPHER not imported", Assert.Single(import.Remarks));
+    }
+
+    [Fact]
+    public void Binds_with_different_options_become_separate_frontends()
+    {
+        var frontends = Import($"crt {Bundle("a.test")}\n    bind *:8443 ssl crt {Bundle("a.test")} strict-sni").Good().Frontends;
+        Assert.Equal([(443, false), (8443, true)], frontends.Select(frontend => (frontend.Binds[0].Port, frontend.Tls!.StrictSni)).Order());
+    }
+
+    [Theory]
+    [InlineData("", "A\nB [ca-file ca.pem verify required] other.test", "none; other.test required")]
+    [InlineData("ca-file ca.pem", "A\nB [verify optional]", "none; b.test optional")]
+    [InlineData("ca-file ca.pem verify required", "A\nB [verify none]", "required; b.test none")]
+    [InlineData("ca-file ca.pem", "A [verify required]\nB", "required; b.test none")]
+    [InlineData("ca-file ca.pem", "A\nB [verify required] *.test", "none; a.test none; *.test required")]
+    public void Client_authentication_in_a_crt_list_applies_to_its_names(string options, string list, string expected)
+    {
+        static string Verify(ClientAuthSettings auth) => auth.CaFile is null ? "none" : auth.IsRequired ? "required" : "optional";
+
+        var import = Import($"crt-list {CertificateList(list)} {options}");
+        var tls = Assert.Single(import.Good().Frontends).Tls!;
+        var entries = tls.ClientAuthByName.Select(entry => $"{string.Join(' ', entry.Names)} {Verify(entry.Auth)}");
+        Assert.Equal(expected, string.Join("; ", entries.Prepend(Verify(tls.DefaultClientAuth))));
+        Assert.Empty(import.Remarks);
+    }
+
+    [Fact]
+    public void Client_authentication_for_unknown_names_closes_the_frontend()
+    {
+        var import = Import($"crt-list {CertificateList("A\nB [ca-file ca.pem verify required] *.test !a.test")}");
+        Assert.True(IPAddress.IsLoopback(Assert.Single(Assert.Single(import.Good().Frontends).Binds).Address));
+        Assert.Contains("client authentication is not imported", Assert.Single(import.Remarks));
+    }
+
+    [Fact]
+    public void Options_of_servers_are_imported()
+    {
+        var import = Importing.Of(haproxy: $"""
+            global
+                ssl-default-server-ciphersuites TLS_AES_256_GCM_SHA384
+            backend app
+                server s1 10.0.10.4:443 ssl sni str(a.test) ca-file {_authority.CaFile} crl-file {_authority.Revoke()} ciphers HIGH
+            """);
+
+        var tls = Assert.Single(import.Good().Backends).Tls!;
+        Assert.Equal((new TlsAlgorithms("HIGH", "TLS_AES_256_GCM_SHA384"), _authority.Revoke()), (tls.Algorithms, tls.CrlFile));
+        Assert.Empty(import.Remarks);
+    }
+
+    private Importing Import(string bind, string global = "")
+    {
+        _authority.Revoke();
+        return Importing.Of(haproxy: $"""
+            global
+                ca-base {_authority.Folder}
+            {global}
+            listen in
+                mode http
+                bind *:443 ssl {bind}
+                server s1 10.0.10.4:80
+            """);
+    }
+
+    private string CertificateList(string text)
+    {
+        var file = Path.Combine(_authority.Folder, "sites.list");
+        File.WriteAllLines(file, text.Split('\n').Select(line => Bundle($"{char.ToLowerInvariant(line[0])}.test") + line[1..]));
+        return file;
+    }
+
+    private string Bundle(string name)
+    {
+        var issued = _authority.Issue(name);
+        File.AppendAllText(issued.Certificate, "\n" + File.ReadAllText(issued.Key));
+        return issued.Certificate;
+    }
+}
