@@ -4,6 +4,19 @@ evaluation_interval: 10s
 tests:
   - interval: 10s
     input_series:
+      - { series: 'haactors_problem{instance="a",kind="certificate",level="bad",node="h1"}', values: '1x60' }
+      - { series: 'haactors_problem{instance="b",kind="certificate",level="bad",node="h1"}', values: '1x60' }
+      - { series: 'haactors_problem{instance="a",kind="disk",level="warning",node="h2"}', values: '1x60' }
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: HaActorsStatusBad
+        exp_alerts: [{ exp_labels: { kind: "certificate", node: "h1", severity: "critical" }, exp_annotations: { summary: "Clients are affected by certificate; see pbm status" } }]
+      - { eval_time: 4m, alertname: HaActorsStatusWarning }
+      - eval_time: 9m
+        alertname: HaActorsStatusWarning
+        exp_alerts: [{ exp_labels: { kind: "disk", node: "h2", severity: "warning" }, exp_annotations: { summary: "Status warns of disk; see pbm status" } }]
+  - interval: 10s
+    input_series:
       - { series: 'haactors_vip_owned{instance="a",vip="web"}', values: '0x60' }
     alert_rule_test:
       - eval_time: 30s
@@ -135,6 +148,8 @@ tests:
     alert_rule_test:
       - { eval_time: 50m, alertname: HaActorsVipWithoutOwner }
       - { eval_time: 50m, alertname: HaActorsVipWithTwoOwners }
+      - { eval_time: 50m, alertname: HaActorsStatusBad }
+      - { eval_time: 50m, alertname: HaActorsStatusWarning }
       - { eval_time: 50m, alertname: HaActorsNodeDoesNotAnswer }
       - { eval_time: 50m, alertname: HaActorsNodeDown }
       - { eval_time: 50m, alertname: HaActorsBackendWithoutServer }

@@ -12,6 +12,11 @@ groups:
         for: 10s
         labels: { severity: critical }
         annotations: { summary: "{{ $value }} nodes own {{ $labels.vip }}: they do not hear each other's adverts" }
+      - alert: HaActorsStatusBad
+        expr: max by (kind, node) (haactors_problem{level="bad"}) == 1
+        for: 10s
+        labels: { severity: critical }
+        annotations: { summary: "Clients are affected by {{ $labels.kind }}; see pbm status" }
       - alert: HaActorsNodeDoesNotAnswer
         expr: up{job="haactors"} == 0
         for: 1m
@@ -29,6 +34,11 @@ groups:
         annotations: { summary: "{{ $labels.backend }} has no server left on {{ $labels.instance }}" }
   - name: haactors-morning
     rules:
+      - alert: HaActorsStatusWarning
+        expr: max by (kind, node) (haactors_problem{level="warning"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "Status warns of {{ $labels.kind }}; see pbm status" }
       - alert: HaActorsServerDown
         expr: max by (backend, server) (haactors_server_up) == 0
         for: 5m

@@ -36,7 +36,7 @@ internal static class NodeActors
             .Receives<EventMessages.Warned>()
             .Receives<EventMessages.Ordered>();
 
-        yield return new ChildSpec("notify", Lifetime.Node, _ => NotifyActor.Props(services.Notify));
+        yield return new ChildSpec("notify", Lifetime.Node, _ => NotifyActor.Props(services.Notify, services.Problems));
 
         yield return new ChildSpec("traffic", Lifetime.Topology, settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
             .Critical()
@@ -88,7 +88,7 @@ internal static class NodeActors
             .IgnoresBackends()
             .StartsOn<VipMessages.VipsKnown>();
 
-        yield return new ChildSpec("admin", Lifetime.Topology, settings => AdminActor.Props(settings, services.Time))
+        yield return new ChildSpec("admin", Lifetime.Topology, settings => AdminActor.Props(settings, services.LocalStatus, services.Time))
             .Answers<ITableQuery>()
             .Receives<ClusterPicture>()
             .Receives<GossipMessages.QuietPicture>(quiet => quiet.Picture)
@@ -141,7 +141,7 @@ internal static class NodeActors
         yield return new ChildSpec(
                 "certificates",
                 Lifetime.Revision,
-                settings => CertificateActor.Props(settings, services.ClusterCertificate, services.Time, timings))
+                settings => CertificateActor.Props(settings, services.ClusterCertificate, services.Problems, services.Time, timings))
             .Answers<ICertificateQuery>();
 
         yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));

@@ -1,6 +1,7 @@
 using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Health;
+using HaActors.Actors.Monitoring;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Vip;
 using HaActors.Actors.Vip.Handover;
@@ -34,7 +35,7 @@ public sealed record NodeServices(
     public HealthServices Health => new(Probes, Checks, Verdicts, Time);
 
     /// <summary>The part that frontends and backends use.</summary>
-    public TrafficServices Traffic => new(DataPlane, Names, Verdicts, Overrides, Notify, Time);
+    public TrafficServices Traffic => new(DataPlane, Names, Verdicts, Overrides, Notify, Problems, Time);
 
     /// <summary>What the checks found so far.</summary>
     public VerdictMemory Verdicts { get; } = new();
@@ -80,6 +81,16 @@ public sealed record NodeServices(
 
     /// <summary>Problems of this node that status shows.</summary>
     public NodeProblems Problems { get; init; } = new(Time);
+
+    /// <summary>What the redundancy engine observes.</summary>
+    public WireMonitor Wire { get; init; } = new(Time);
+
+    /// <summary>The part of these services that status is computed from.</summary>
+    public LocalStatus LocalStatus => new(Problems, Wire, Catalog, Membership);
+
+    private CatalogHistory Catalog { get; } = new(Time);
+
+    private MembershipClock Membership { get; } = new(Time);
 
     /// <summary>Which of them know what of the VIPs.</summary>
     public VipPrograms VipPrograms { get; } = new();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using HaActors.Actors.Traffic;
 using HaActors.Host.Logging;
+using HaActors.Net.Status;
 
 namespace HaActors.Host;
 
@@ -8,17 +9,23 @@ namespace HaActors.Host;
 /// Keeps the bans of this node for its next start, in the folder that systemd gives it (StateDirectory=). The first line says which form the others have: a
 /// ban each, its parts between tabs. Written by a task of its own, the newest state last; safe from every thread.
 /// </summary>
-internal sealed class BanFile(string path) : IBanStore
+/// <param name="problems">Has a problem while a write has failed; the write is retried until it succeeds.</param>
+internal sealed class BanFile(string path, NodeProblems? problems = null) : IBanStore
 {
     private const string Form = "haactors-bans 1";
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private IReadOnlyCollection<Ban>? _next;
     private Task _writing = Task.CompletedTask;
+    private bool _hasFailed;
 
     /// <summary>Where systemd says; null: it says nothing, and bans are kept by the other nodes alone.</summary>
-    public static BanFile? OfService() =>
-        Environment.GetEnvironmentVariable("STATE_DIRECTORY") is { Length: > 0 } folder ? new BanFile(Path.Combine(folder.Split(':')[0], "bans")) : null;
+    public static BanFile? OfService(NodeProblems problems) =>
+        Environment.GetEnvironmentVariable("STATE_DIRECTORY") is { Length: > 0 } folder
+            ? new BanFile(Path.Combine(folder.Split(':')[0], "bans"), problems)
+            : null;
 
     /// <summary>What was written last; none if there is no such file, or another version has written it.</summary>
     public IEnumerable<Ban> Read()
@@ -40,7 +47,7 @@ internal sealed class BanFile(string path) : IBanStore
         {
             _next = bans;
             if (_writing.IsCompleted)
-                _writing = Task.Run(WriteAll);
+                _writing = Task.Run(WriteAllAsync);
         }
     }
 
@@ -51,7 +58,7 @@ internal sealed class BanFile(string path) : IBanStore
             return _writing;
     }
 
-    private void WriteAll()
+    private async Task WriteAllAsync()
     {
         while (true)
         {
@@ -72,10 +79,18 @@ internal sealed class BanFile(string path) : IBanStore
                 // A crash leaves the file before, or this one, and never a half.
                 File.WriteAllLines($"{path}.new", bans.Select(Line).Prepend(Form));
                 File.Move($"{path}.new", path, overwrite: true);
+                _hasFailed = false;
+                problems?.Clear("state", path);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                Complain(error);
+                if (!_hasFailed)
+                    Complain(error);
+                _hasFailed = true;
+                problems?.Raise("state", path, $"bans cannot be written to {path}, so they are lost if all nodes stop: {error.Message}");
+                await Task.Delay(RetryInterval);
+                lock (_lock)
+                    _next ??= bans;
             }
         }
     }

@@ -58,6 +58,7 @@ internal static class NodeCommand
         IHandoverNetwork? handover = null;
         var arp = new ArpSettings();
         var problems = new NodeProblems(TimeProvider.System);
+        var wire = new WireMonitor(TimeProvider.System);
         var news = new SystemNews();
         news.Lost += loss => HostLog.Current.Write(loss.Refusal is null ? LogLevelName.Info : LogLevelName.Warning, "system", $"{loss.What}: {loss.Text}");
         ICheckScheduler? checks = null;
@@ -73,12 +74,12 @@ internal static class NodeCommand
             dataPlane = new TwoPlanes(proxy, forwarding);
             bans = new KernelBans(dataPlane.Guard, news, text => HostLog.Current.Write(LogLevelName.Info, "bans", text));
             handover = StartHandover(reloader.Current, arp, news);
-            var engine = redundancy = StartRedundancy(reloader.Current, arp, news, forwarding.Descriptor, handover);
+            var engine = redundancy = StartRedundancy(reloader.Current, arp, news, forwarding.Descriptor, handover, wire);
             tracks = TrackBoard.Start(
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail));
             checks = new CheckScheduler();
             var names = new HostNames();
-            var banFile = BanFile.OfService();
+            var banFile = BanFile.OfService(problems);
             var services = new NodeServices(
                 redundancy, dataPlane, handover, new ProbeFactory(names), checks, names, new PlanMemory(), TimeProvider.System)
             {
@@ -86,11 +87,15 @@ internal static class NodeCommand
                 Notify = notify,
                 News = news,
                 Problems = problems,
+                Wire = wire,
                 BanStore = banFile,
             };
             foreach (var ban in banFile?.Read() ?? [])
                 services.Bans.Take(ban, dataPlane.Guard.Bans, DateTimeOffset.UtcNow);
             HostLog.Current.LineLost += cause => services.Tally.Count("log", "lost", cause);
+            HostLog.Current.LineLost += cause => problems.Raise("log", "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
+            var folders = DiskMonitor.FoldersOfThisProcess(reloader.Current.SessionLog?.File);
+            _ = new DiskMonitor(problems, folders, () => log?.Dropped ?? 0, DiskMonitor.FreeBytesAt).RunAsync(signals.StopRequested);
             Strangers.Current.Refused += cause => services.Tally.Count("connections", "refused", CountersActor.KindOf(cause));
             return new NodeRunner(reloader, services, signals).RunAsync(errors).GetAwaiter().GetResult();
         }
@@ -129,7 +134,8 @@ internal static class NodeCommand
         ? new NoMoves()
         : new HandoverNetwork(settings.Services.Node.Interface, settings.Services.Node.Address, text => HostLog.Current.Warning("handover", text), arp, news);
 
-    private static IRedundancyEngine StartRedundancy(HostSettings settings, ArpSettings arp, SystemNews news, int keptOpen, IHandoverNetwork handover)
+    private static IRedundancyEngine StartRedundancy(
+        HostSettings settings, ArpSettings arp, SystemNews news, int keptOpen, IHandoverNetwork handover, WireMonitor wire)
     {
         var node = settings.Services.Node;
         var links = settings.Services.Vips.GroupBy(v => v.Interface)
@@ -141,6 +147,7 @@ internal static class NodeCommand
             {
                 Arp = arp,
                 News = news,
+                Wire = wire,
                 KeptOpen = keptOpen,
                 Cluster = settings.Cluster.Name,
                 NodeEnded = handover.Relieve,

@@ -1,5 +1,6 @@
 using HaActors.Actors.Traffic;
 using HaActors.Host.Tests.Config;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Tests;
 
@@ -20,6 +21,24 @@ public sealed class BanFileTests : IDisposable
         await file.WrittenAsync();
 
         Assert.Equal(bans, file.Read());
+    }
+
+    [Fact]
+    public async Task Failed_write_is_a_problem_until_a_retry_succeeds()
+    {
+        var (folder, problems) = (Path.Combine(_files.Folder, "later"), new NodeProblems(TimeProvider.System));
+        var raised = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        problems.Changed += () => raised.TrySetResult();
+        var file = new BanFile(Path.Combine(folder, "bans"), problems);
+
+        file.Write([new("192.0.2.1", 1000, 2000, false, "h1", "")]);
+        await raised.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        Assert.Equal("state", Assert.Single(problems.Current).Kind);
+        Directory.CreateDirectory(folder);
+        await file.WrittenAsync().WaitAsync(TimeSpan.FromSeconds(20));
+
+        Assert.Single(file.Read());
+        Assert.Empty(problems.Current);
     }
 
     [Theory]

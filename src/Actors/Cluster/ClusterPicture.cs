@@ -134,6 +134,7 @@ public sealed record ClusterPicture(
     /// </summary>
     public bool IsSettled() =>
         View.Nodes.Values.All(node => !node.IsUp || !node.Reachable || HasReported(node))
+        && CatalogComparison.IsComplete(this)
         && Reports.Values.All(report => report.Epoch == 0 || !IsBehind(report));
 
     /// <summary>Whether the member has reported in its present incarnation.</summary>

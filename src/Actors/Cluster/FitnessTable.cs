@@ -9,22 +9,31 @@ internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
     /// <summary>Not eligible: worse than every fitness.</summary>
     public const Fitness None = (Fitness)byte.MaxValue;
 
-    private readonly Dictionary<(string Requires, string Track, string Eligible, string Idle), Fitness[]> _rows = [];
+    private readonly Dictionary<(string Requires, string Track, string Eligible, string Idle, string Lacking), Fitness[]> _rows = [];
     private readonly ImmutableArray<PlannerNode> _partlyIdle = [.. nodes.Where(node => !node.IdleVips.IsEmpty)];
+    private readonly ImmutableArray<PlannerNode> _lacking = [.. nodes.Where(node => !node.MissingVips.IsEmpty || !node.Gaps.IsEmpty)];
 
     /// <summary>By node index.</summary>
     public Fitness[] Of(VipSettings vip)
     {
         // Names hold no blanks.
         var idle = string.Join(' ', _partlyIdle.Where(node => node.IdleVips.Contains(vip.Name)).Select(node => node.Name));
-        var key = (string.Join(' ', vip.Requires), string.Join(' ', vip.Track), string.Join(' ', vip.Eligible), idle);
+        var lacking = string.Join(' ', _lacking.Select(node => (node.MissingVips.Contains(vip.Name), node.Gaps.ContainsKey(vip.Name))));
+        var key = (string.Join(' ', vip.Requires), string.Join(' ', vip.Track), string.Join(' ', vip.Eligible), idle, lacking);
         if (!_rows.TryGetValue(key, out var row))
-        {
-            row = [.. nodes.Select(node => vip.Eligible.IsEmpty || vip.Eligible.Contains(node.Name) ? node.FitnessFor(vip) : None)];
-            _rows[key] = row;
-        }
+            _rows[key] = row = RowFor(vip);
 
         return row;
+    }
+
+    // An incomplete node is ranked, last, only if the VIP would otherwise have no successor: it still serves the rest of the VIP's ports.
+    private Fitness[] RowFor(VipSettings vip)
+    {
+        Fitness[] row = [.. nodes.Select(node => IsEligible(node) ? node.FitnessFor(vip) : None)];
+        var able = nodes.Where((node, i) => row[i] is <= Fitness.Weightless or Fitness.Drained && node.Reachable && !node.Stopping).Count();
+        return able < 2 ? row : [.. row.Select(fitness => fitness == Fitness.Incomplete ? None : fitness)];
+
+        bool IsEligible(PlannerNode node) => (vip.Eligible.IsEmpty || vip.Eligible.Contains(node.Name)) && !node.MissingVips.Contains(vip.Name);
     }
 
     /// <summary>The nodes of the best fitness that there is, in order.</summary>

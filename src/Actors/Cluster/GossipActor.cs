@@ -21,6 +21,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private readonly NodeServices _services;
     private readonly NodeTimings _timings;
     private readonly long _incarnation;
+    private readonly Action _onStatusChanged;
     private LocalFacts _facts;
     private ClusterPicture _picture;
     private readonly NewsFilter<HealthMessages.BackendChanged> _verdicts = new(backend => backend.Backend, (before, now) => now.SaysAs(before));
@@ -51,6 +52,9 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         // Clients wait for others to know.
         Receive<SpreadMessages.SeatsChanged>(_ => Report());
         Receive<ReloadMessages.BackendsReplaced>(BackendsReplaced);
+        Receive<StatusChanged>(_ => ReportSoon());
+        var actor = Self;
+        _onStatusChanged = () => actor.Tell(new StatusChanged());
         Receive<SendReports>(_ => Report());
         Receive<ShowPicture>(_ => ShowNews(_picture));
         Receive<Tick>(_ => OnTick());
@@ -64,10 +68,13 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
+        _services.LocalStatus.Changed += _onStatusChanged;
         GoBy(_facts.Settings);
         Report();
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.ReportInterval);
     }
+
+    protected override void PostStop() => _services.LocalStatus.Changed -= _onStatusChanged;
 
     private void ViewChanged(NodeView view)
     {
@@ -105,6 +112,10 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         // Not of a second machine with that name, whose reports would take turns with those of the member.
         if (merged.Reports[report.Node].Incarnation == report.Incarnation)
             NoteSpeaker(report.Node, isSameProcess: before?.Incarnation == report.Incarnation);
+
+        // The peer may need this node's catalog now.
+        if (report.CatalogHash != before?.CatalogHash)
+            ReportSoon();
 
         if (report.Absent is { } absent)
             Remember(_picture.Absent.With(absent));
@@ -261,13 +272,13 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private ClusterMessages.NodeReport OwnReport()
     {
         _version = Math.Max(_version + 1, _services.Time.GetTimestamp());
-        return _facts.Report(_incarnation, _version, _picture.Plan, _picture.View, _services.Redundancy.Counters) with
+        var report = _facts.Report(_incarnation, _version, _picture.Plan, _picture.View, _services.Redundancy.Counters);
+        return _services.LocalStatus.AddTo(report, _facts.Settings, _picture) with
         {
             Absent = _picture.Absent.Entries.IsEmpty ? null : [.. _picture.Absent.Entries.Values],
             Foreign = _facts.Foreign(_services.Outside.Vacant),
             Seats = _services.Spread.Seats is { IsEmpty: false } seats ? seats : null,
             Kept = [.. _services.Moves.Kept],
-            Problems = Status.ReportedProblems.ForReport(_services.Problems),
         };
     }
 
@@ -305,6 +316,8 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     private IEnumerable<Address> PeerAddresses() =>
         _picture.View.Nodes.Values.Select(node => node.Address).Where(address => !address.Equals(_picture.View.Self));
+
+    private sealed record StatusChanged : INodeMessage;
 
     private sealed class SendReports : INodeMessage
     {

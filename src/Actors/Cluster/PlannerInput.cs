@@ -36,6 +36,9 @@ public sealed record PlannerInput(
     /// <summary>Nodes that an operator wants empty; <see cref="PlannerNode.Drained"/> is what the planner goes by.</summary>
     public ImmutableSortedSet<string> Drains { get; init; } = Plan.None.Drains;
 
+    /// <summary>Changes when the configuration of any node changes in a way that may matter to the plan.</summary>
+    public string CatalogHashes { get; init; } = "";
+
     /// <summary>Whether homes go before the fewest moves.</summary>
     public bool ReturnHome { get; init; }
 
@@ -72,9 +75,16 @@ public sealed record PlannerNode(
     /// <summary>VIPs that it could not take now: their interface has no link there, or the system refuses their addresses.</summary>
     public ImmutableHashSet<string> IdleVips { get; init; } = [];
 
+    /// <summary>VIPs that its configuration does not have.</summary>
+    public ImmutableHashSet<string> MissingVips { get; init; } = [];
+
+    /// <summary>By VIP: what other nodes serve on it and this node lacks, as text. See <see cref="CatalogComparison"/>.</summary>
+    public ImmutableDictionary<string, string> Gaps { get; init; } = [];
+
     /// <summary>How fit the node is to own a VIP.</summary>
     public Fitness FitnessFor(VipSettings vip) => (Drained, IllnessFor(vip) is null) switch
     {
+        _ when MissingVips.Contains(vip.Name) || Gaps.ContainsKey(vip.Name) => Fitness.Incomplete,
         (true, true) => Fitness.Drained,
         (true, false) => Fitness.DrainedUnhealthy,
         (false, false) => Fitness.Unhealthy,
@@ -87,6 +97,7 @@ public sealed record PlannerNode(
     /// <summary>What makes the node less than good for a VIP, in words that follow its name; null: nothing.</summary>
     public string? FaultFor(VipSettings vip) => FitnessFor(vip) switch
     {
+        Fitness.Incomplete => Gaps.TryGetValue(vip.Name, out var gap) ? $"lacks {gap}" : $"does not have {vip.Name} in its configuration",
         Fitness.DrainedUnhealthy => $"{Withdrawal} and {IllnessFor(vip)}",
         Fitness.Drained => Withdrawal,
         Fitness.Unhealthy => IllnessFor(vip),
@@ -135,4 +146,7 @@ public enum Fitness
 
     /// <summary>Both of the last two.</summary>
     DrainedUnhealthy,
+
+    /// <summary>Lacks an address, frontend or backend that other nodes have for the VIP.</summary>
+    Incomplete,
 }

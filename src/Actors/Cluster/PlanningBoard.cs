@@ -60,7 +60,7 @@ internal sealed class PlanningBoard
 
         var nodes = ImmutableArray.CreateBuilder<string>(Nodes.Length);
         nodes.AddRange(spot.Ranks.Select(node => Nodes[node].Name));
-        for (var fitness = Fitness.Good; fitness <= Fitness.DrainedUnhealthy; fitness++)
+        for (var fitness = Fitness.Good; fitness <= Fitness.Incomplete; fitness++)
         {
             for (var i = 0; i < Nodes.Length; i++)
             {

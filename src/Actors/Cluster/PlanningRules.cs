@@ -48,11 +48,12 @@ internal static class PlanningRules
         var restless = flaps.Nodes;
         var members = picture.View.Nodes.Values
             .Where(node => node.IsFull && picture.HasReported(node))
-            .Select(node => NodeOf(picture, node, orders.Drains) with { Restless = restless.Contains(node.Name) });
+            .Select(node => NodeOf(picture, node, orders.Drains) with { Restless = restless.Contains(node.Name) })
+            .Select(node => WithUnknownVipsMissing(node, picture, settings));
         ImmutableArray<PlannerNode> ranked = [.. members, .. picture.View.IsAlone ? Remembered(picture, orders.Drains) : []];
         return new PlannerInput(
             ranked,
-            settings.Vips,
+            VipsOf(picture, settings),
             moving ? OwnersAfterMoves(picture, ranked) : picture.Owners(),
             picture.Plan,
             orders.Pins,
@@ -60,10 +61,24 @@ internal static class PlanningRules
         {
             Drains = orders.Drains,
             Restless = flaps.Vips,
+            CatalogHashes = string.Join(' ', picture.Reports.Values.Where(report => picture.View.Nodes.ContainsKey(report.Node)).Select(report => report.CatalogHash)),
             ReturnHome = settings.Placement.ReturnHome,
             IsAlone = picture.View.IsAlone,
             Foreign = picture.Foreign(),
         };
+    }
+
+    /// <summary>This node's VIPs, and those that only other members have. The latter are good for planning only.</summary>
+    public static ImmutableArray<VipSettings> VipsOf(ClusterPicture picture, ServiceSettings settings) => CatalogComparison.Of(picture).Vips is { IsEmpty: false } all
+        ? settings.Vips.AddRange(all.ExceptBy(settings.Vips.Select(vip => vip.Name), vip => vip.Name).Select(vip => vip.ForPlanning()))
+        : settings.Vips;
+
+    // A node without a catalog is assumed to have this node's VIPs and those that it owns.
+    private static PlannerNode WithUnknownVipsMissing(PlannerNode node, ClusterPicture picture, ServiceSettings settings)
+    {
+        var catalogs = CatalogComparison.Of(picture);
+        var assumed = settings.Vips.Select(vip => vip.Name).Concat(picture.Reports[node.Name].Owned.Select(owned => owned.Vip));
+        return catalogs.Vips.IsEmpty || catalogs.Knows(node.Name) ? node : node with { MissingVips = [.. catalogs.Vips.Select(vip => vip.Name).Except(assumed)] };
     }
 
     /// <summary>A member that has reported.</summary>
@@ -71,11 +86,14 @@ internal static class PlanningRules
     {
         var report = picture.Reports[node.Name];
         var stopping = picture.IsStopping(node.Name);
+        var catalogs = CatalogComparison.Of(picture);
         return new PlannerNode(node.Name, report.Weight, stopping || drains.Contains(node.Name), node.Reachable, [.. report.FailedBackends])
         {
             Stopping = stopping,
             FailedTracks = [.. report.FailedTracks ?? []],
             IdleVips = [.. report.Load?.Idle ?? []],
+            MissingVips = catalogs.MissingVips(node.Name),
+            Gaps = catalogs.EstablishedGaps(node.Name),
         };
     }
 
@@ -106,6 +124,7 @@ internal static class PlanningRules
             + $"{string.Join('+', node.FailedBackends.Order(StringComparer.Ordinal))},"
             + $"{string.Join('+', node.FailedTracks.Order(StringComparer.Ordinal))},{string.Join('+', node.IdleVips.Order(StringComparer.Ordinal))}"))}"
         + $"|{string.Join(',', input.Restless.Order(StringComparer.Ordinal))}"
+        + $"|{input.CatalogHashes}|{string.Join(';', input.Nodes.Select(node => string.Join('+', node.MissingVips.Union(node.Gaps.Keys).Order(StringComparer.Ordinal))))}"
         // Who is alone plans for what it has.
         + (input.IsAlone ? $"|{string.Join(',', input.Owners.Keys.Concat(input.Foreign.Keys).Order(StringComparer.Ordinal))}" : "");
 
@@ -118,7 +137,7 @@ internal static class PlanningRules
     /// <summary>Null: the VIP can be moved to the node; else the rule that forbids it.</summary>
     public static string? RefuseMove(ClusterPicture picture, ServiceSettings settings, string vip, string node)
     {
-        var setting = settings.Vips.FirstOrDefault(known => known.Name == vip);
+        var setting = VipsOf(picture, settings).FirstOrDefault(known => known.Name == vip);
         if (setting is null)
             return $"there is no VIP {vip}";
 
@@ -134,7 +153,7 @@ internal static class PlanningRules
         if (!picture.View.Nodes.TryGetValue(node, out var member) || !member.IsFull || !picture.HasReported(member))
             return $"{node} is not a node of the cluster now";
 
-        var target = NodeOf(picture, member, picture.Plan.Drains);
+        var target = WithUnknownVipsMissing(NodeOf(picture, member, picture.Plan.Drains), picture, settings);
         return target.FitnessFor(setting) > Fitness.Weightless ? $"{node} {target.FaultFor(setting)}" : null;
     }
 }

@@ -20,6 +20,8 @@ internal static class ReportNews
         && AreSame(now.Absent, before.Absent)
         && AreSame(now.Foreign, before.Foreign)
         && AreSame(now.Problems, before.Problems)
+        && (now.Catalog is null) == (before.Catalog is null)
+        && AreSame(now.Catalog?.Recent, before.Catalog?.Recent)
         && AreSame(now.Kept, before.Kept);
 
     public static bool SaysAs(this ClusterMessages.HealthReport now, ClusterMessages.HealthReport before) =>
@@ -44,6 +46,7 @@ internal static class ReportNews
         Foreign = null,
         Kept = null,
         Problems = null,
+        Catalog = null,
     };
 
     private static ClusterMessages.HealthReport WithoutList(ClusterMessages.HealthReport report) => report with { Version = 0, Servers = [] };

@@ -40,6 +40,11 @@ public sealed class VerdictTable
     public bool HasUsable(string node, string backend) =>
         PiecesOf(node, backend).Exists(piece => piece.Servers.Any(server => Words.HealthStateOf(server.State)?.IsUsable() == true));
 
+    /// <summary>Whether a node has checked the servers of a backend and found all of them down.</summary>
+    public bool HasFailed(string node, string backend) =>
+        PiecesOf(node, backend) is [{ Servers.IsEmpty: false }, ..] pieces
+        && pieces.TrueForAll(piece => piece.Servers.All(server => Words.HealthStateOf(server.State) is HealthState.Down or HealthState.GoingUp));
+
     /// <summary>Puts a report in its place; pieces that a longer one had behind it go.</summary>
     public VerdictTable With(ClusterMessages.HealthReport report) => new(_pieces.RemoveRange(Behind(report)).SetItem(KeyOf(report), new Piece(report)));
 

@@ -30,6 +30,16 @@ internal static class VipUnits
             where rankings.ContainsKey(first)
             select KeyValuePair.Create(vip.Name, rankings[first]));
 
+    // A node that has only some VIPs of the group remains a last resort, because no node may have all of them.
+    private static PlannerNode JoinGaps(PlannerNode node, string first, HashSet<string> names)
+    {
+        var gap = names.Order(StringComparer.Ordinal)
+            .Select(vip => node.MissingVips.Contains(vip) ? $"VIP {vip}" : node.Gaps.GetValueOrDefault(vip)).FirstOrDefault(text => text is not null);
+        return gap is null || node.MissingVips.IsSupersetOf(names)
+            ? node
+            : node with { MissingVips = node.MissingVips.Remove(first), Gaps = node.Gaps.SetItem(first, gap) };
+    }
+
     private static PlannerInput Join(PlannerInput input, VipSettings first, HashSet<string> names, int weight)
     {
         if (names.Count == 1)
@@ -41,7 +51,8 @@ internal static class VipUnits
             Owners = One(input.Owners),
             Foreign = One(input.Foreign),
             Restless = input.Restless.Overlaps(names) ? input.Restless.Add(first.Name) : input.Restless,
-            Nodes = [.. input.Nodes.Select(node => node.IdleVips.Overlaps(names) ? node with { IdleVips = node.IdleVips.Add(first.Name) } : node)],
+            Nodes = [.. input.Nodes.Select(node => JoinGaps(node, first.Name, names))
+                .Select(node => node.IdleVips.Overlaps(names) ? node with { IdleVips = node.IdleVips.Add(first.Name) } : node)],
         };
 
         // In the moment of a change they may be apart: what the first of them says counts.

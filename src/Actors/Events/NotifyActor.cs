@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Events;
 
@@ -11,16 +12,22 @@ namespace HaActors.Actors.Events;
 /// </summary>
 public sealed class NotifyActor : ReceiveActor
 {
+    private const string ProblemKind = "notify";
+
+    // The program may not run again for months.
+    private static readonly TimeSpan ProblemLifetime = TimeSpan.FromHours(1);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly NotifyQueues _queues;
+    private readonly NodeProblems _problems;
 
-    public NotifyActor(NotifyQueues queues)
+    public NotifyActor(NotifyQueues queues, NodeProblems problems)
     {
-        _queues = queues;
+        (_queues, _problems) = (queues, problems);
         Receive<Ended>(ended => RunEnded(ended.Outcome));
     }
 
-    public static Props Props(NotifyQueues queues) => Akka.Actor.Props.Create(() => new NotifyActor(queues));
+    public static Props Props(NotifyQueues queues, NodeProblems problems) => Akka.Actor.Props.Create(() => new NotifyActor(queues, problems));
 
     protected override void PreStart()
     {
@@ -33,13 +40,17 @@ public sealed class NotifyActor : ReceiveActor
     private void RunEnded(NotifyOutcome outcome)
     {
         var (subject, key, end) = outcome;
+        // The program of the next state supersedes a failed one. The general program runs in addition, so it must not hide that failure.
+        var program = key == "notify" ? $"{subject} {key}" : subject;
         if (end.Ok)
         {
+            _problems.Clear(ProblemKind, program);
             _log.Info("{0}: {1} ended well after {2} ms", subject, key, (long)end.Duration.TotalMilliseconds);
             return;
         }
 
         _log.Warning("{0}: {1} failed: {2}", subject, key, Words.Of(end));
+        _problems.Raise(ProblemKind, program, $"the program {key} of {subject} failed: {Words.Of(end)}", lifetime: ProblemLifetime);
         Context.Parent.Tell(new EventMessages.NotifyFailed(subject, $"{key} failed: {Words.Of(end)}"));
     }
 

@@ -56,6 +56,18 @@ public static class ClusterMessages
         /// <summary>Problems that components of the node have raised. Null: none, or the node is of an earlier version.</summary>
         public ImmutableArray<StatusMessages.ReportedProblem>? Problems { get; init; }
 
+        /// <summary>What the node observes on the wire. Null: the node is of an earlier version; likewise the hashes.</summary>
+        public StatusMessages.WireReport? Observed { get; init; }
+
+        /// <summary><see cref="Net.Model.ConfigFingerprint.Hash"/> of its configuration.</summary>
+        public string? ConfigHash { get; init; }
+
+        /// <summary>Identifies its <see cref="Catalog"/>.</summary>
+        public string? CatalogHash { get; init; }
+
+        /// <summary>Null: as far as the node knows, all nodes have the same.</summary>
+        public ServiceCatalog? Catalog { get; init; }
+
         /// <summary>Place of the newest plan that the node knows.</summary>
         [JsonIgnore]
         public PlanStamp PlanStamp => new(PlanOrigin, Epoch, PlanLeader);

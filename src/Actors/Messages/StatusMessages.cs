@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Model;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Messages;
@@ -10,6 +11,31 @@ public static class StatusMessages
     /// <param name="IsBad">Some clients are not served.</param>
     /// <param name="SinceUnixMs">Milliseconds since 1970 by that node's clock; for display only.</param>
     public sealed record ReportedProblem(string Kind, string Subject, bool IsBad, string Text, long SinceUnixMs);
+
+    /// <summary>The part of a node's <see cref="WireView"/> that its peers need.</summary>
+    /// <param name="Addresses">From which it sends heartbeats.</param>
+    /// <param name="Silent">From which it receives no heartbeats any more.</param>
+    /// <param name="Lossy">From which it receives heartbeats with gaps.</param>
+    public sealed record WireReport(
+        ImmutableArray<string> Addresses, ImmutableArray<string> Silent, ImmutableArray<string> Lossy, ImmutableArray<Rival> Rivals)
+    {
+        /// <summary>Compares the contents of the lists.</summary>
+        public bool Equals(WireReport? other) => other is not null && Addresses.SequenceEqual(other.Addresses) && Silent.SequenceEqual(other.Silent)
+            && Lossy.SequenceEqual(other.Lossy) && Rivals.SequenceEqual(other.Rivals);
+
+        public override int GetHashCode() => (Addresses.Length, Silent.Length, Lossy.Length, Rivals.Length).GetHashCode();
+    }
+
+    /// <summary>A host that claims a VIP of the reporting node.</summary>
+    /// <param name="Address">IP or MAC address.</param>
+    public sealed record Rival(string Vip, string Address);
+
+    /// <summary>Asks a peer for <see cref="ConfigKeys"/>. A peer whose configuration has another hash does not reply.</summary>
+    public sealed record GetConfigKeys(string Hash, int Offset) : IClusterMessage;
+
+    /// <summary>A page of <see cref="ConfigFingerprint.Keys"/>.</summary>
+    /// <param name="Total">Keys in all pages.</param>
+    public sealed record ConfigKeys(string Hash, int Offset, int Total, ImmutableArray<KeyDigest> Keys) : IClusterMessage;
 
     /// <summary>Asks for <see cref="ProblemTable"/>.</summary>
     public sealed record GetProblems : ITableQuery

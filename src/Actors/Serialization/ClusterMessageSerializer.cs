@@ -38,6 +38,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string HealthReport = "HR1";
     private const string Plan = "PL1";
     private const string PackedPlan = "PL2";
+    private const string GetConfigKeys = "GK1";
+    private const string ConfigKeys = "CK1";
     private const string PinVip = "PV1";
     private const string UnpinVip = "UV1";
     private const string DrainNode = "DN1";
@@ -73,6 +75,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     public override string Manifest(object o) => o switch
     {
         ClusterMessages.NodeReport => BodyOf(o).IsPacked ? PackedNodeReport : NodeReport,
+        StatusMessages.GetConfigKeys => GetConfigKeys,
+        StatusMessages.ConfigKeys => ConfigKeys,
         ClusterMessages.HealthReport => HealthReport,
         Cluster.Plan => BodyOf(o).IsPacked ? PackedPlan : Plan,
         ClusterMessages.PinVip => PinVip,
@@ -101,6 +105,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     public override byte[] ToBinary(object obj) => obj switch
     {
         ClusterMessages.NodeReport or Cluster.Plan => BodyOf(obj).Bytes,
+        StatusMessages.GetConfigKeys request => JsonSerializer.SerializeToUtf8Bytes(request, WireJson.Default.GetConfigKeys),
+        StatusMessages.ConfigKeys page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.ConfigKeys),
         ClusterMessages.HealthReport report => JsonSerializer.SerializeToUtf8Bytes(report, WireJson.Default.HealthReport),
         ClusterMessages.PinVip pin => JsonSerializer.SerializeToUtf8Bytes(pin, WireJson.Default.PinVip),
         ClusterMessages.UnpinVip unpin => JsonSerializer.SerializeToUtf8Bytes(unpin, WireJson.Default.UnpinVip),
@@ -135,6 +141,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             PackedNodeReport => Unpack(bytes, manifest, NodeReport),
             PackedPlan => Unpack(bytes, manifest, Plan),
             NodeReport => Read(bytes, manifest, WireJson.Default.NodeReport, IsWhole),
+            GetConfigKeys => Read(bytes, manifest, WireJson.Default.GetConfigKeys, request => request.Offset >= 0),
+            ConfigKeys => Read(bytes, manifest, WireJson.Default.ConfigKeys, page => HasNoHoles(page.Keys)),
             HealthReport => Read(bytes, manifest, WireJson.Default.HealthReport, report => HasNoHoles(report.Servers) && report.Piece.IsWhole),
             Plan => Read(bytes, manifest, WireJson.Default.PlanBody, body => body.IsWhole) is PlanBody body
                 ? body.ToPlan() ?? Refuse(manifest, "not a plan")
@@ -181,6 +189,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         && (report.Load is not { } load || (HasNoHoles(load.Unreachable) && HasNoHoles(load.Idle)))
         && (report.Seats is not { } seats || (HasNoHoles(seats) && seats.All(seat => seat.Tables is not { } tables || HasNoHoles(tables))))
         && (report.Problems is not { } problems || (HasNoHoles(problems) && problems.All(problem => IsInTime(problem.SinceUnixMs))))
+        && (report.Observed is not { } wire || (HasNoHoles(wire.Addresses) && HasNoHoles(wire.Silent) && HasNoHoles(wire.Lossy) && HasNoHoles(wire.Rivals)))
+        && report.Catalog?.IsValid != false
         && (report.Kept is not { } kept || HasNoHoles(kept))
         && (report.Absent is not { } absent || (HasNoHoles(absent) && absent.All(entry => entry.IsWhole)));
 
@@ -224,6 +234,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     MaxDepth = 8)]
 [JsonSerializable(typeof(ClusterMessages.NodeReport))]
+[JsonSerializable(typeof(StatusMessages.GetConfigKeys))]
+[JsonSerializable(typeof(StatusMessages.ConfigKeys))]
 [JsonSerializable(typeof(ClusterMessages.HealthReport))]
 [JsonSerializable(typeof(ClusterMessages.PinVip))]
 [JsonSerializable(typeof(ClusterMessages.UnpinVip))]

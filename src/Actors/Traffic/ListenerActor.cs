@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Monitoring;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Traffic;
 
@@ -18,14 +20,15 @@ public sealed class ListenerActor : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly FrontendSettings _frontend;
     private readonly IDataPlane _dataPlane;
+    private readonly NodeProblems _problems;
     private bool _drained;
     private bool _stopped;
     private string? _failure;   // that was told of
 
     /// <param name="drained">It is not to listen for now.</param>
-    public ListenerActor(FrontendSettings frontend, IDataPlane dataPlane, bool drained)
+    public ListenerActor(FrontendSettings frontend, IDataPlane dataPlane, NodeProblems problems, bool drained)
     {
-        (_frontend, _dataPlane, _drained) = (frontend, dataPlane, drained);
+        (_frontend, _dataPlane, _problems, _drained) = (frontend, dataPlane, problems, drained);
 
         Receive<TrafficMessages.StopAccepting>(_ => Stop());
         Receive<OverrideTable>(overrides => Drain(overrides.StateOf("", _frontend.Name) != AdminState.Ready));
@@ -34,8 +37,8 @@ public sealed class ListenerActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(FrontendSettings frontend, IDataPlane dataPlane, bool drained) =>
-        Akka.Actor.Props.Create(() => new ListenerActor(frontend, dataPlane, drained));
+    public static Props Props(FrontendSettings frontend, IDataPlane dataPlane, NodeProblems problems, bool drained) =>
+        Akka.Actor.Props.Create(() => new ListenerActor(frontend, dataPlane, problems, drained));
 
     protected override void PreStart()
     {
@@ -53,11 +56,15 @@ public sealed class ListenerActor : ReceiveActor, IWithTimers
             _dataPlane.OpenFrontend(_frontend);
             _log.Info("Frontend {0} listens on {1} for {2}", _frontend.Name, string.Join(' ', _frontend.Endpoints), _frontend.Backend.Length == 0 ? "its rules" : $"backend {_frontend.Backend}");
             Remark(null);
+            _problems.Clear(LocalStatus.ListenProblem, _frontend.Name);
             return null;
         }
         catch (ListenException refused)
         {
             Remark(refused.Message);
+            // Each retry renews the problem, so it expires once the frontend is drained or removed.
+            _problems.Raise(
+                LocalStatus.ListenProblem, _frontend.Name, $"frontend {_frontend.Name} cannot listen: {refused.Message}", lifetime: RetryInterval * 5);
             Timers.StartSingleTimer(nameof(TryAgain), TryAgain.Instance, RetryInterval);
             return refused.Message;
         }

@@ -2,9 +2,11 @@ using HaActors.Actors.Health;
 using HaActors.Net.Health;
 using HaActors.Net.Names;
 using HaActors.Net.Proxy;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Traffic;
 
 /// <summary>What the actors of frontends and backends depend on.</summary>
 public sealed record TrafficServices(
-    IDataPlane DataPlane, IHostNames Names, VerdictMemory Verdicts, OverrideMemory Overrides, NotifyQueues Notify, TimeProvider Time);
+    IDataPlane DataPlane, IHostNames Names, VerdictMemory Verdicts, OverrideMemory Overrides, NotifyQueues Notify, NodeProblems Problems,
+    TimeProvider Time);

@@ -148,7 +148,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     }
 
     private void Listen(FrontendSettings frontend) => _listeners[frontend.Name] = _children.Start(
-        ListenerActor.Props(frontend, _services.DataPlane, _services.Overrides.Last.StateOf("", frontend.Name) != AdminState.Ready),
+        ListenerActor.Props(frontend, _services.DataPlane, _services.Problems, _services.Overrides.Last.StateOf("", frontend.Name) != AdminState.Ready),
         $"listener-{frontend.Name}",
         frontend.Backend);
 

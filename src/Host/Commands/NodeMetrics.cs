@@ -14,9 +14,15 @@ internal static class NodeMetrics
     public static async Task<string> TextAsync(NodeConsole node)
     {
         var text = new PrometheusText();
-        Add(text, await node.Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance));
-        Add(text, (await node.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows);
-        Add(text, (await node.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows);
+        var vips = await node.Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance);
+        var nodes = (await node.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
+        var servers = (await node.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows;
+        var traffic = (await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows;
+        var problems = (await node.Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows;
+        StatusMetrics.Add(text, Verdict.Of(vips.Rows, nodes, servers, traffic, problems), problems);
+        Add(text, vips);
+        Add(text, nodes);
+        Add(text, servers);
         var tracks = (await node.Ask<AdminMessages.TrackTable>(AdminMessages.GetTracks.Instance)).Rows;
         var certificates = (await node.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance)).Rows;
         var counters = (await node.Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance)).Rows;
@@ -28,7 +34,7 @@ internal static class NodeMetrics
                 row => new Sample(row.Count, ("area", row.Area), ("kind", row.Kind), ("reason", row.Reason))));
         text.Counter("haactors_limit_refused_total", "Connections and requests that were over a limit of a frontend, on the node that is asked.",
             (await node.Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows.Select(row => new Sample(row.Refused, ("frontend", row.Frontend), ("limit", row.Limit))));
-        TrafficMetrics.Add(text, (await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows);
+        TrafficMetrics.Add(text, traffic);
         HaproxyMetrics.Add(text, (await node.Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance)).Lines);
         return text.ToString();
     }

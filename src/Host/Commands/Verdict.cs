@@ -36,7 +36,7 @@ internal static class Verdict
         IReadOnlyCollection<AdminMessages.TrafficRow> traffic,
         IReadOnlyCollection<StatusMessages.ProblemRow> problems) =>
     [
-        .. Addresses(vips, problems).Concat(problems.Select(Of)).Concat(nodes.Select(Of).OfType<Finding>())
+        .. Addresses(vips, problems).Concat(problems.Select(Of).DistinctBy(finding => finding.Text)).Concat(nodes.Select(Of).OfType<Finding>())
             .Concat(Backends(servers)).Concat(Servers(servers)).Concat(Frontends(traffic)).OrderByDescending(finding => finding.Level),
     ];
 
@@ -54,7 +54,7 @@ internal static class Verdict
         yield return new Finding(faults.Select(fault => fault.Level).DefaultIfEmpty(VerdictLevel.Good).Max(), "vip", text, "", string.Join(' ', unserved));
     }
 
-    private static VerdictLevel LevelOf(StatusMessages.ProblemRow problem) =>
+    public static VerdictLevel LevelOf(StatusMessages.ProblemRow problem) =>
         problem.Severity == ProblemSeverity.Bad ? VerdictLevel.Bad : VerdictLevel.Warning;
 
     private static Finding Of(StatusMessages.ProblemRow problem) => problem.Vips.IsEmpty

@@ -46,7 +46,8 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
         return new ConfigChanges([.. Paths.Union(reordered.Select(block => block.Path)).Order(StringComparer.Ordinal)]);
     }
 
-    private static IEnumerable<(string Path, IEnumerable<string> Names)> Orders(ServiceSettings settings) =>
+    /// <summary>The blocks in which the order of the entries has a meaning.</summary>
+    public static IEnumerable<(string Path, IEnumerable<string> Names)> Orders(ServiceSettings settings) =>
         settings.Backends.Select(backend => ($"{Backends}{backend.Name}.servers", backend.Servers.Select(server => server.Name)))
             .Concat(settings.Frontends.Select(frontend => ($"ha.frontends.{frontend.Name}.limits", frontend.Limits.Select(limit => limit.Name))));
 

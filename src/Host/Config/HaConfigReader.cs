@@ -45,6 +45,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
         var nodeSection = ha.Sub("node");
         reading.ScriptUser = ScriptUserReader.Read(nodeSection);
+        var localKeys = SharedConfig.ReadLocalKeys(nodeSection);
         var vips = VipReader.Read(
             ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", nodeSection.Find("name") is ConfigScalar n ? n.Text : "");
         var (node, shutdownTimeout) = NodeReader.Read(
@@ -71,15 +72,17 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         ha.RejectUnknown();
 
         HaConfigValidator.Validate(settings, root, reading, interfaces);
+        ImmutableArray<WrittenValue> written = [.. WrittenValue.AllOf(root), .. reading.Contents.DistinctBy(content => content.Path)];
         settings = settings with
         {
             Services = services with
             {
+                Fingerprint = SharedConfig.FingerprintOf(written, services, localKeys),
                 Vips = TogetherVips.Join(services.Vips),
                 Frontends = [.. services.Frontends.Where(frontend => !frontend.Disabled)],
                 Seeds = [.. settings.Cluster.Seeds.Where(seed => IPAddress.TryParse(seed.Host, out _)).Select(seed => $"{seed}")],
             },
         };
-        return new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, [.. WrittenValue.AllOf(root), .. reading.Contents.DistinctBy(content => content.Path)]);
+        return new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, written);
     }
 }

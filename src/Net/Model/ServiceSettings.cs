@@ -29,6 +29,9 @@ public sealed record ServiceSettings(
     /// </summary>
     public ImmutableHashSet<string>? ChangedBackends { get; init; }
 
+    /// <summary>By which nodes compare their configurations; null: the settings were not read from a file.</summary>
+    public ConfigFingerprint? Fingerprint { get; init; }
+
     /// <summary>Whose clients are turned away always, or never.</summary>
     public ClientLists Clients { get; init; } = ClientLists.None;
 

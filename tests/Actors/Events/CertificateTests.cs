@@ -15,7 +15,7 @@ public sealed class CertificateTests : ActorTest
     {
         var tls = new TlsBindSettings([At("good.pem", 15), At("soon.pem", 13)], [], TlsVersion.Tls12, null, false);
         var settings = Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] };
-        Start(CertificateActor.Props(settings, null, Services.Time, Timings with { CertificateInterval = TimeSpan.FromMilliseconds(20) }));
+        Start(CertificateActor.Props(settings, null, Services.Problems, Services.Time, Timings with { CertificateInterval = TimeSpan.FromMilliseconds(20) }));
 
         for (var day = 0; day < 3; day++)
         {
@@ -29,7 +29,7 @@ public sealed class CertificateTests : ActorTest
     public void Certificate_of_the_cluster_is_told_as_it_was_loaded()
     {
         var loaded = new CertificateEnd("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "a node takes a renewed one when it starts");
-        Start(CertificateActor.Props(Samples.Settings("h1", []), loaded, Services.Time, Timings));
+        Start(CertificateActor.Props(Samples.Settings("h1", []), loaded, Services.Problems, Services.Time, Timings));
 
         var warned = Expect<EventMessages.Warned>();
         Assert.Equal("h1", warned.Subject);
@@ -40,7 +40,7 @@ public sealed class CertificateTests : ActorTest
     public void All_are_listed_with_their_ends()
     {
         var tls = new TlsBindSettings([At("good.pem", 0) with { NotAfter = new DateTime(2035, 1, 2, 3, 4, 5, DateTimeKind.Utc) }], [], TlsVersion.Tls12, null, false);
-        Start(CertificateActor.Props(Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] }, null, Services.Time, Timings))
+        Start(CertificateActor.Props(Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] }, null, Services.Problems, Services.Time, Timings))
             .Tell(AdminMessages.GetCertificates.Instance);
 
         Assert.Equal(
@@ -68,6 +68,20 @@ public sealed class CertificateTests : ActorTest
         using var limit = new CancellationTokenSource(Patience);
         while (!(await node.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(100, "h1", 0), Patience)).Rows.Any(row => row.Kind == "warning"))
             await Task.Delay(10, limit.Token);
+    }
+
+    [Fact]
+    public async Task Certificate_is_a_problem_from_its_expiry_until_it_is_replaced()
+    {
+        var expiring = new CertificateEnd("ha.cluster.tls.certificate", "h1", "node.pem", DateTime.UtcNow.AddMilliseconds(300), "");
+        var actor = Start(CertificateActor.Props(Samples.Settings("h1", []), expiring, Services.Problems, Services.Time, Timings));
+        await UntilAsync(() => !Services.Problems.Current.IsEmpty);
+        Assert.StartsWith("the certificate node.pem expired at ", Services.Problems.Current[0].Text);
+        Assert.True(Services.Problems.Current[0].Since.UtcDateTime >= expiring.Time);
+
+        await actor.GracefulStop(Patience);
+        Start(CertificateActor.Props(Samples.Settings("h1", []), expiring with { Time = Now.AddDays(1) }, Services.Problems, Services.Time, Timings));
+        await UntilAsync(() => Services.Problems.Current.IsEmpty);
     }
 
     private static TlsCertificate At(string file, int days) => new(file, file, [], "") { NotAfter = Now.AddDays(days) };

@@ -27,6 +27,18 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     {
         { "NR1", new ClusterMessages.NodeReport("h1", 7, 8, 1, 2, "akka.tcp://ha@10.0.0.1:4053", 100, true, ["app"], [new("web", 5, "priority")], new(3, 4, 5, ["h3"], ["mail"]), ["uplink"]) },
         { "NR1", new ClusterMessages.NodeReport("h1", 7, 8, 1, 2, "", 100, true, [], []) { Seats = [new("web", new KeeperRoute("h1", "10.77.0.11", ""), 0x0242_0a4d_000b)], Kept = ["mail"] } },
+        {
+            "NR1", new ClusterMessages.NodeReport("h1", 7, 8, 1, 2, "", 100, true, [], [])
+            {
+                Problems = [new("disk", "/var", true, "full", 5)],
+                Observed = new(["10.0.0.1"], ["10.0.0.2"], ["10.0.0.3"], [new("web", "10.0.0.4")]),
+                ConfigHash = "a",
+                CatalogHash = "b",
+                Catalog = ServiceCatalog.Of(Samples.Settings("h1", Samples.Vips(2)), _ => true) with { Recent = ["c"] },
+            }
+        },
+        { "GK1", new StatusMessages.GetConfigKeys("a", 64) },
+        { "CK1", new StatusMessages.ConfigKeys("a", 64, 65, [new("ha.vips.web.id", -5)]) },
         { "HR1", new ClusterMessages.HealthReport("h1", 7, 8, "app", [new("s1", "up", "L4OK", "", 1.5, 5)]) },
         { "PV1", new ClusterMessages.PinVip("web", "h2") },
         { "TO1", new ClusterMessages.Overrides([new TrafficOverride("app", "s1", "drain", 50, 9, "h1")]) },

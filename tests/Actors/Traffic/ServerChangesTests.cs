@@ -266,7 +266,7 @@ public sealed class ServerChangesTests : ActorTest
 
     private IActorRef StartBackend(ServerSettings first, NotifySettings? notify = null)
     {
-        Start(NotifyActor.Props(Services.Notify));
+        Start(NotifyActor.Props(Services.Notify, Services.Problems));
         return Start(BackendActor.Props(
             Samples.Backend with { Servers = [first, Samples.Backend.Servers[1]], Notify = notify ?? NotifySettings.None },
             Samples.Settings("h1", []).Node,

@@ -5,6 +5,7 @@ using HaActors.Actors.Messages;
 using HaActors.Host.Commands;
 using HaActors.Host.Tests.Config;
 using HaActors.Net.Proxy;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Tests.Commands;
 
@@ -23,6 +24,8 @@ public sealed partial class MetricsTests : IDisposable
         var lines = (await RenderAsync()).Split('\n').Where(line => !line.StartsWith('#'));
         Assert.Equal(
             """
+            haactors_status 2
+            haactors_problem{kind="disk",level="warning",node="h1"} 1
             haactors_vip_owned{vip="mail",node=""} 0
             haactors_vip_owned{vip="web",node="h1"} 1
             haactors_vip_master{vip="mail"} 0
@@ -132,7 +135,11 @@ public sealed partial class MetricsTests : IDisposable
             {
                 Gaps = GapTimes.None.With(0.025).With(12),
             }));
-            Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable([])));
+            Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(
+            [
+                new("disk", ProblemSeverity.Warning, "/var", "") { Nodes = ["h1"] },
+                new("disk", ProblemSeverity.Warning, "/srv", "") { Nodes = ["h1"] },
+            ])));
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable(
             [
                 new("h1", "", "up", 100, 1, false, 7, 12345678901, 99, 1, 1, 0.5, "h2 h3") { LateWakeUps = 4 },

@@ -196,6 +196,7 @@ internal sealed class PeerWatch(VipTable vips, VipStepper stepper, StallMeter st
         {
             if (peer.Incarnation != beat.Incarnation || peer.Mac != mac)
                 continue;
+            peer.CountGap(beat.Sequence, at);
             Step(link, peer, new PeerEvent(PeerEventKind.Beat, at, beat.Sequence));
             var hasMoved = !peer.IsAt(beat);
             if (hasMoved)

@@ -35,7 +35,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IErrands
     {
         _options = options;
         _notifier = new Notifier(options.Notice, options.Trace);
-        _loop = new RedundancyLoop(_table, _notifier, _drops, this, options.Cluster, nodeEnded: options.NodeEnded);
+        _loop = new RedundancyLoop(_table, _notifier, _drops, this, options.Cluster, nodeEnded: options.NodeEnded, wire: options.Wire);
         _book = new CrashBook(_notifier, _nft);
         _links = new LinkKeeper(_loop, options, _book, _notifier);
         _states = new KernelStates(options.News);

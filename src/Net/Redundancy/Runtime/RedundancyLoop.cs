@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Link;
 using HaActors.Net.Native;
+using HaActors.Net.Status;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
@@ -29,6 +30,7 @@ internal sealed class RedundancyLoop : IDisposable
     private readonly Renewal _renewal;
     private readonly PeerWatch _peers;
     private readonly TogetherWatch _together;
+    private readonly WireObserver _observer;
     private readonly DropLog _drops;
     private readonly Notifier _notifier;
     private ulong _ready;
@@ -37,8 +39,9 @@ internal sealed class RedundancyLoop : IDisposable
     /// <param name="cluster">Its name.</param>
     /// <param name="findInterface">Asks the system what an interface is now.</param>
     /// <param name="nodeEnded">See <see cref="RedundancyOptions.NodeEnded"/>.</param>
+    /// <param name="wire">Receives what the loop observes.</param>
     public RedundancyLoop(IAddressTable table, Notifier notifier, DropLog drops, IErrands errands, string cluster = "", Func<string, InterfaceInfo?>? findInterface = null,
-        Action<ImmutableArray<IPAddress>>? nodeEnded = null)
+        Action<ImmutableArray<IPAddress>>? nodeEnded = null, WireMonitor? wire = null)
     {
         (_notifier, _drops) = (notifier, drops);
         _epoll.Add(_wake.Fd, EpollEvents.In, Signal);
@@ -53,6 +56,7 @@ internal sealed class RedundancyLoop : IDisposable
         _rivals = new RivalWatch(_vips, _stepper, notifier);
         _renewal = new Renewal(_vips, addresses, _stepper, Stalls);
         _peers = new PeerWatch(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
+        _observer = new WireObserver(_vips, notifier, wire ?? new WireMonitor(TimeProvider.System));
         _together = new TogetherWatch(_vips, _stepper);
         Vips = new VipControl(_vips, _stepper, addresses, Announcer, errands, notifier) { Opened = Begin };
         VipLinks = new VipLinks(_vips, _stepper, addresses, errands, find);
@@ -138,6 +142,7 @@ internal sealed class RedundancyLoop : IDisposable
         _peers.Pass();
         FireTimers();
         _together.Look();
+        _observer.Poll(now);
     }
 
     public void Dispose()

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Link;
+using HaActors.Net.Status;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
@@ -36,6 +37,9 @@ public sealed record RedundancyOptions
 
     /// <summary>Hears what other programs take away.</summary>
     public SystemNews News { get; init; } = new();
+
+    /// <summary>Receives the owners, rivals and heartbeats that the engine observes; null: they are not needed.</summary>
+    public WireMonitor? Wire { get; init; }
 
     /// <summary>Hears of a node that serves nobody any more, by its addresses; called on the redundancy thread, and must not wait.</summary>
     public Action<ImmutableArray<IPAddress>> NodeEnded { get; init; } = _ => { };

@@ -39,8 +39,10 @@ internal sealed class RivalWatch(VipTable vips, VipStepper stepper, Notifier not
     /// <summary>Tells of a rival whose claim no advert has explained.</summary>
     public void Report(VipMachine machine)
     {
-        if (machine.State.State == VipState.Master && !IsBeingSettled(machine))
-            notifier.Post(Notification.Claim(machine, Ticks.Now));
+        if (machine.State.State != VipState.Master || IsBeingSettled(machine))
+            return;
+        machine.ClaimedAt = Ticks.Now;
+        notifier.Post(Notification.Claim(machine, machine.ClaimedAt));
     }
 
     /// <summary>

@@ -143,6 +143,12 @@ internal sealed class VipMachine
     /// <summary>Who claimed which of its addresses last.</summary>
     public AddressClaim Rival { get; set; }
 
+    /// <summary>Stopwatch time when that claim was reported, because no advertisement explained it; 0: never.</summary>
+    public long ClaimedAt { get; set; }
+
+    /// <summary>State of the <see cref="WireObserver"/>.</summary>
+    public WireObserver.Contest Contest { get; set; }
+
     /// <summary>No further claim is answered before; Stopwatch time.</summary>
     public long QuietUntil { get; set; }
 

@@ -7,6 +7,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Redundancy.Runtime;
+using HaActors.Net.Status;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
@@ -25,13 +26,15 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
     {
         _notifier = new Notifier(text => (text.StartsWith("The redundancy thread woke ", StringComparison.Ordinal) ? Stalls : Notices).Enqueue(text), Decisions.Enqueue);
         Loop = new RedundancyLoop(
-            this, _notifier, Drops, this, "test", _ => Refusals-- > 0 ? throw new LinuxException("socket", 24) : Interface, node => Ended.Add(node[0]));
+            this, _notifier, Drops, this, "test", _ => Refusals-- > 0 ? throw new LinuxException("socket", 24) : Interface, node => Ended.Add(node[0]), Wire);
         Link = new EngineLink(Interface, 0x0a4d000b, this) { Beats = this };
         Loop.Add(Link);
         Vips.Subscribe(new Subscription(Transitions.Enqueue));
     }
 
     public RedundancyLoop Loop { get; }
+
+    public WireMonitor Wire { get; } = new(TimeProvider.System);
 
     /// <summary>Nodes that serve nobody any more.</summary>
     public List<IPAddress> Ended { get; } = [];

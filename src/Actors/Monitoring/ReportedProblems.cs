@@ -3,14 +3,14 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Net.Status;
 
-namespace HaActors.Actors.Status;
+namespace HaActors.Actors.Monitoring;
 
 /// <summary>Carries the problems that components raise into the node's report, and from all reports into status.</summary>
 internal static class ReportedProblems
 {
     /// <summary>Null: there are none.</summary>
-    public static ImmutableArray<StatusMessages.ReportedProblem>? ForReport(NodeProblems problems) => problems.Current is { IsEmpty: false } current
-        ? [.. current.Select(problem => new StatusMessages.ReportedProblem(
+    public static ImmutableArray<StatusMessages.ReportedProblem>? ForReport(ImmutableArray<Problem> problems) => !problems.IsEmpty
+        ? [.. problems.Select(problem => new StatusMessages.ReportedProblem(
             problem.Kind, problem.Subject, problem.Severity == ProblemSeverity.Bad, problem.Text, problem.Since.ToUnixTimeMilliseconds()))]
         : null;
 

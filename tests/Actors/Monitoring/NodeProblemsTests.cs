@@ -1,7 +1,7 @@
 using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
 
-namespace HaActors.Actors.Tests.Status;
+namespace HaActors.Actors.Tests.Monitoring;
 
 public sealed class NodeProblemsTests
 {

@@ -1,0 +1,116 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+
+namespace HaActors.Actors.Cluster;
+
+/// <summary>
+/// Finds the nodes that lack a VIP, or an address, port or backend that other nodes serve on it. A pure function of the picture. A node that sends no
+/// catalog, such as one of an earlier version, is assumed to lack nothing.
+/// </summary>
+/// <remarks>
+/// Placement reacts only to established items: those that at least half of the nodes have, or that the VIP's owner has. An item that a reload has just
+/// added does not count. A rolling change therefore does not pull all VIPs to the first node that has it.
+/// </remarks>
+internal sealed class CatalogComparison
+{
+    private static readonly CatalogComparison NoDifference = new([], []);
+    private static readonly ConditionalWeakTable<ClusterPicture, CatalogComparison> Cache = [];
+
+    private readonly Dictionary<string, Dictionary<string, CatalogVip>> _vipsByNode;
+    private readonly Dictionary<(string Node, string Vip), Gap> _gaps = [];
+
+    private CatalogComparison(List<(string Node, ServiceCatalog Catalog)> catalogs, ImmutableDictionary<string, string> owners)
+    {
+        _vipsByNode = catalogs.ToDictionary(each => each.Node, each => each.Catalog.Vips.ToDictionary(vip => vip.Name));
+        Vips = [.. catalogs.SelectMany(each => each.Catalog.Vips).DistinctBy(vip => vip.Name).OrderBy(vip => vip.Name, StringComparer.Ordinal)];
+        var recent = catalogs.ToDictionary(each => each.Node, each => (each.Catalog.Recent ?? []).ToHashSet());
+        foreach (var vip in Vips)
+        {
+            var offers = catalogs
+                .Where(each => _vipsByNode[each.Node].ContainsKey(vip.Name) && (vip.Eligible.IsEmpty || vip.Eligible.Contains(each.Node)))
+                .ToDictionary(each => each.Node, each => OfferOf(_vipsByNode[each.Node][vip.Name], each.Catalog, recent[each.Node]));
+            Compare(vip.Name, offers, owners.GetValueOrDefault(vip.Name));
+        }
+    }
+
+    /// <summary>The VIPs of all catalogs, in name order; empty: the catalogs are equal.</summary>
+    public ImmutableArray<CatalogVip> Vips { get; }
+
+    public static CatalogComparison Of(ClusterPicture picture) => !Differ(picture) ? NoDifference : Cache.GetValue(
+        picture,
+        static picture => new CatalogComparison(
+            [.. picture.Reports.Values.Where(report => report.Catalog is not null && picture.View.Nodes.ContainsKey(report.Node))
+                .Select(report => (report.Node, report.Catalog!))],
+            picture.Owners()));
+
+    /// <summary>Whether the reports show more than one catalog.</summary>
+    public static bool Differ(ClusterPicture picture) =>
+        picture.Reports.Values.Select(report => report.CatalogHash).OfType<string>().Distinct().Skip(1).Any();
+
+    /// <summary>False while a reachable node has not yet noticed that its catalog is needed.</summary>
+    public static bool IsComplete(ClusterPicture picture) =>
+        !Differ(picture) || picture.Reports.Values.All(report => report.CatalogHash is null || report.Catalog is not null || !picture.IsHeard(report.Node));
+
+    /// <summary>Whether the node's catalog is at hand.</summary>
+    public bool Knows(string node) => _vipsByNode.ContainsKey(node);
+
+    /// <summary>The VIPs that other nodes have and this node's configuration does not.</summary>
+    public ImmutableHashSet<string> MissingVips(string node) =>
+        _vipsByNode.TryGetValue(node, out var own) ? [.. Vips.Select(vip => vip.Name).Where(vip => !own.ContainsKey(vip))] : [];
+
+    /// <summary>By VIP: the established items that the node lacks, as text.</summary>
+    public ImmutableDictionary<string, string> EstablishedGaps(string node) =>
+        _gaps.Where(pair => pair.Key.Node == node && pair.Value.IsEstablished).ToImmutableDictionary(pair => pair.Key.Vip, pair => pair.Value.Text);
+
+    /// <summary>Null: the node serves everything on the VIP that another node does.</summary>
+    public Gap? GapOf(string node, string vip) => _gaps.GetValueOrDefault((node, vip));
+
+    /// <summary>The items that a node serves on a VIP; true: for longer than a rollout takes.</summary>
+    private static Dictionary<Item, bool> OfferOf(CatalogVip vip, ServiceCatalog catalog, HashSet<string> recent)
+    {
+        var items = new Dictionary<Item, bool>();
+        foreach (var prefix in vip.Addresses)
+        {
+            var address = prefix.Split('/')[0];
+            Add(new Item($"address {address}", false), vip.KeyOf(prefix));
+            foreach (var listener in catalog.Listeners.Where(listener => listener.Accepts(address)))
+            {
+                var port = $"{(address.Contains(':') ? "IPv6 " : "")}{(listener.IsUdp ? "UDP " : "")}port {listener.Port}";
+                Add(new Item($"a frontend on {port}", false), listener.Key());
+                foreach (var backend in listener.Backends)
+                    Add(new Item($"backend {backend}", true), listener.KeyOf(backend));
+            }
+        }
+
+        return items;
+
+        void Add(Item item, string key) => items[item] = items.GetValueOrDefault(item) || !recent.Contains(key);
+    }
+
+    private void Compare(string vip, Dictionary<string, Dictionary<Item, bool>> offers, string? owner)
+    {
+        var missing = offers.ToDictionary(pair => pair.Key, pair => offers.Values.SelectMany(other => MissingFrom(pair.Value, other)).Distinct().ToList());
+        var established = missing.ToDictionary(pair => pair.Key, pair => pair.Value.Count(IsEstablished));
+        foreach (var (node, items) in missing.Where(pair => pair.Value.Count > 0))
+        {
+            // If every node lacks something, those that lack the least remain candidates.
+            _gaps[(node, vip)] = new Gap(NameList.Of(items.Select(item => item.Text)), established[node] > established.Values.Min());
+        }
+
+        bool IsEstablished(Item item) => offers.Values.Count(offer => offer.GetValueOrDefault(item)) * 2 >= offers.Count
+            || (owner is not null && offers.TryGetValue(owner, out var served) && served.GetValueOrDefault(item));
+    }
+
+    // A node with a backend that the other lacks may have renamed it. Clients cannot tell.
+    private static IEnumerable<Item> MissingFrom(Dictionary<Item, bool> own, Dictionary<Item, bool> other)
+    {
+        var mayBeRenamed = own.Keys.Any(item => item.IsBackend && !other.ContainsKey(item));
+        return other.Keys.Where(item => !own.ContainsKey(item) && !(item.IsBackend && mayBeRenamed));
+    }
+
+    /// <summary>What a node lacks on a VIP.</summary>
+    /// <param name="IsEstablished">Clients rely on it, and another node serves the VIP more completely.</param>
+    public sealed record Gap(string Text, bool IsEstablished);
+
+    private sealed record Item(string Text, bool IsBackend);
+}

@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text.Json;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Serialization;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Monitoring;
+
+/// <summary>Computes this node's catalog, and remembers what reloads have added to it. One per process; thread-safe.</summary>
+public sealed class CatalogHistory(TimeProvider time)
+{
+    /// <summary>How long an operator has to roll a new frontend, backend or address out before the nodes without it lose VIPs.</summary>
+    public static readonly TimeSpan RolloutTime = TimeSpan.FromMinutes(5);
+
+    // A report with the catalog and its recent keys must stay below ClusterMessageSerializer.LargestBody. 1000 VIPs need about 200 kB.
+    private const int MaxBytes = 300_000;
+
+    private readonly Lock _lock = new();
+    private ServiceSettings? _settings;
+    private ImmutableArray<string> _failed = [];
+    private HashSet<string> _keys = [];
+    private Dictionary<string, long> _addedAt = [];
+    private (string? Hash, ServiceCatalog Catalog) _current = (null, new ServiceCatalog([], []));
+
+    /// <summary>The catalog and its hash. Null: it is too large to send, so the other nodes assume that this node lacks nothing.</summary>
+    /// <param name="failedFrontends">Those that cannot listen.</param>
+    public (string Hash, ServiceCatalog Catalog)? Update(ServiceSettings settings, ImmutableArray<string> failedFrontends)
+    {
+        lock (_lock)
+        {
+            var isNew = !ReferenceEquals(settings, _settings);
+            if (isNew)
+                NoteAdditions(settings);
+            if (isNew || !failedFrontends.SequenceEqual(_failed))
+            {
+                var catalog = ServiceCatalog.Of(settings, frontend => !failedFrontends.Contains(frontend));
+                var bytes = JsonSerializer.SerializeToUtf8Bytes(catalog, WireJson.Default.ServiceCatalog);
+                _current = (bytes.Length > MaxBytes ? null : Convert.ToHexStringLower(SHA256.HashData(bytes), 0, 8), catalog);
+            }
+
+            (_settings, _failed) = (settings, failedFrontends);
+            ImmutableArray<string> recent = [.. _addedAt.Where(added => time.GetElapsedTime(added.Value) < RolloutTime).Select(added => added.Key)];
+            return _current.Hash is { } hash ? (hash, _current.Catalog with { Recent = recent.IsEmpty ? null : recent }) : null;
+        }
+    }
+
+    private void NoteAdditions(ServiceSettings settings)
+    {
+        var keys = ServiceCatalog.Of(settings, _ => true).Keys().ToHashSet();
+        var added = _settings is null ? [] : keys.Except(_keys).Select(key => KeyValuePair.Create(key, time.GetTimestamp()));
+        _addedAt = _addedAt.Where(old => keys.Contains(old.Key)).Concat(added).ToDictionary();
+        _keys = keys;
+    }
+}

@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Monitoring;
+
+/// <summary>
+/// Names the keys in which other nodes' configurations differ from this node's. Reports carry only a hash; the digests of the keys are fetched in
+/// pages, once for each different hash. Belongs to one actor.
+/// </summary>
+internal sealed class ConfigComparison
+{
+    // With paths of 250 characters that JSON escapes sixfold, a page stays below Akka's frame size of 128 kB.
+    private const int KeysPerPage = 64;
+
+    // A configuration has at most 4 MB.
+    private const int MaxKeys = 500_000;
+
+    // "ha.frontends.www": an entry that one side lacks is named as a whole.
+    private const int EntryDepth = 3;
+
+    private readonly Dictionary<string, Download> _downloads = [];
+
+    /// <summary>The reply to a peer; null: this node has another configuration by now.</summary>
+    public static StatusMessages.ConfigKeys? Page(ConfigFingerprint? own, StatusMessages.GetConfigKeys request) => own?.Hash == request.Hash
+        ? new StatusMessages.ConfigKeys(own.Hash, request.Offset, own.Keys.Length, [.. own.Keys.Skip(request.Offset).Take(KeysPerPage)])
+        : null;
+
+    /// <summary>The paths with different digests, in order.</summary>
+    public static ImmutableArray<string> Differences(IReadOnlyCollection<KeyDigest> one, IReadOnlyCollection<KeyDigest> other)
+    {
+        var common = one.SelectMany(Prefixes).Intersect(other.SelectMany(Prefixes)).ToHashSet();
+        var differing = one.Except(other).Concat(other.Except(one));
+        return [.. differing.Select(key => Prefixes(key).FirstOrDefault(prefix => !common.Contains(prefix), key.Path)).Distinct().Order(StringComparer.Ordinal)];
+
+        static IEnumerable<string> Prefixes(KeyDigest key)
+        {
+            var names = key.Path.Split('.');
+            return Enumerable.Range(EntryDepth, Math.Max(0, names.Length - EntryDepth + 1)).Select(depth => string.Join('.', names[..depth]));
+        }
+    }
+
+    /// <summary>Forgets configurations that no node has any more, and returns the requests for those that are incomplete.</summary>
+    public List<(string Node, StatusMessages.GetConfigKeys Request)> Update(Observation seen)
+    {
+        var others = Others(seen).ToList();
+        foreach (var hash in _downloads.Keys.Except(others.Select(same => same.Key)).ToList())
+            _downloads.Remove(hash);
+        foreach (var same in others)
+            _downloads.TryAdd(same.Key, new Download());
+
+        return [.. others.Where(same => !_downloads[same.Key].IsComplete)
+            .Select(same => (same.First(), new StatusMessages.GetConfigKeys(same.Key, _downloads[same.Key].Keys.Count)))];
+    }
+
+    /// <summary>Stores a page and returns the request for the next one; null: there is none, or the page was a duplicate.</summary>
+    public StatusMessages.GetConfigKeys? Add(StatusMessages.ConfigKeys page)
+    {
+        if (!_downloads.TryGetValue(page.Hash, out var download) || download.IsComplete || page.Offset != download.Keys.Count)
+            return null;
+
+        download.Keys.AddRange(page.Keys);
+        download.IsComplete = page.Keys.IsEmpty || download.Keys.Count >= Math.Min(page.Total, MaxKeys);
+        return download.IsComplete ? null : new StatusMessages.GetConfigKeys(page.Hash, download.Keys.Count);
+    }
+
+    /// <summary>One row for each configuration that differs from this node's.</summary>
+    public IEnumerable<StatusMessages.ProblemRow> Rows(Observation seen) =>
+        from same in Others(seen)
+        let own = seen.Settings.Fingerprint!
+        let ours = seen.CurrentReports.Where(report => report.ConfigHash == own.Hash).Select(report => report.Node).Union([seen.Self])
+        let keys = _downloads.GetValueOrDefault(same.Key)?.DifferencesFrom(own) ?? []
+        select new StatusMessages.ProblemRow(
+            "config-differs",
+            ProblemSeverity.Warning,
+            $"the configuration of {NameList.Of(same)} differs from that of {NameList.Of(ours)}{(keys.IsEmpty ? "" : $" in {NameList.Of(keys, 10)}")}. "
+            + "Copy the same files to all nodes and reload.",
+            "")
+        {
+            Nodes = [.. same],
+        };
+
+    /// <summary>The nodes with another configuration, by its hash.</summary>
+    private static IEnumerable<IGrouping<string, string>> Others(Observation seen) =>
+        from report in seen.CurrentReports
+        where report.Node != seen.Self && report.ConfigHash is not null && seen.Settings.Fingerprint is { } own && report.ConfigHash != own.Hash
+        group report.Node by report.ConfigHash!;
+
+    private sealed class Download
+    {
+        private (string Hash, ImmutableArray<string> Keys)? _compared;
+
+        public List<KeyDigest> Keys { get; } = [];
+
+        public bool IsComplete { get; set; }
+
+        public ImmutableArray<string> DifferencesFrom(ConfigFingerprint own)
+        {
+            if (IsComplete && _compared?.Hash != own.Hash)
+                _compared = (own.Hash, Differences(own.Keys, Keys));
+            return _compared?.Keys ?? [];
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Monitoring;
+
+/// <summary>What this process observes by itself and adds to its reports. All parts outlive reloads and actor systems.</summary>
+public sealed record LocalStatus(NodeProblems Problems, WireMonitor Wire, CatalogHistory Catalog, MembershipClock Membership)
+{
+    /// <summary>The kind of problem whose subject is a frontend that cannot listen.</summary>
+    public const string ListenProblem = "listen";
+
+    /// <summary>Raised on any thread when the next report will differ.</summary>
+    public event Action Changed
+    {
+        add
+        {
+            Problems.Changed += value;
+            Wire.Changed += value;
+        }
+
+        remove
+        {
+            Problems.Changed -= value;
+            Wire.Changed -= value;
+        }
+    }
+
+    /// <summary>Adds the observations to a report of this node.</summary>
+    public ClusterMessages.NodeReport AddTo(ClusterMessages.NodeReport report, ServiceSettings settings, ClusterPicture picture)
+    {
+        var (problems, wire) = (Problems.Current, Wire.Current);
+        var catalog = Catalog.Update(settings, [.. problems.Where(problem => problem.Kind == ListenProblem).Select(problem => problem.Subject)]);
+        return report with
+        {
+            Problems = ReportedProblems.ForReport(problems),
+            Observed = new StatusMessages.WireReport(
+                wire.OwnAddresses,
+                Peers(HeartbeatReception.Silent),
+                Peers(HeartbeatReception.Lossy),
+                [.. wire.Rivals.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => new StatusMessages.Rival(pair.Key, pair.Value))]),
+            ConfigHash = settings.Fingerprint?.Hash,
+            CatalogHash = catalog?.Hash,
+            Catalog = catalog is { } own && MayDiffer(report.Node, own.Hash, picture) ? own.Catalog : null,
+        };
+
+        ImmutableArray<string> Peers(HeartbeatReception reception) =>
+            [.. wire.Peers.Where(peer => peer.Reception == reception).Select(peer => peer.Addresses[0])];
+    }
+
+    // A node that joins sends its catalog unasked, so that the first plan with it is already right.
+    private static bool MayDiffer(string self, string hash, ClusterPicture picture) =>
+        !picture.View.SelfIsUp
+        || picture.View.Nodes.Values.Any(node => node.Name != self && node.Reachable && !picture.HasReported(node))
+        || picture.Reports.Values.Any(report => report.Node != self && report.CatalogHash is { } other && other != hash);
+}

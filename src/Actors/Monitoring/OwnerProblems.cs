@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Monitoring;
+
+/// <summary>Finds VIPs whose owner is outside the cluster or cannot serve them, and nodes that cannot take a VIP over. Pure.</summary>
+internal static class OwnerProblems
+{
+    public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation seen) =>
+        Foreign(seen).Concat(Incomplete(seen)).Concat(WithoutServers(seen)).Concat(Idle(seen));
+
+    // Only a warning: during a migration the other router may serve the clients well.
+    private static IEnumerable<StatusMessages.ProblemRow> Foreign(Observation seen)
+    {
+        var reported = seen.Picture.Foreign();
+        return from vip in seen.Wire.Owners.Keys.Union(reported.Keys).Order(StringComparer.Ordinal)
+               let owner = ObservedOwners.ForeignOwnerOf(vip, seen) ?? reported.GetValueOrDefault(vip)?.Address
+               where owner is not null
+               group vip by owner into owned
+               select new StatusMessages.ProblemRow(
+                   "foreign-owner",
+                   ProblemSeverity.Warning,
+                   $"{owned.Key} owns {NameList.Of(owned)} and is not a node of this cluster. Stop that router, or give it another id and address.",
+                   "")
+               {
+                   Vips = [.. owned],
+               };
+    }
+
+    private static IEnumerable<StatusMessages.ProblemRow> Incomplete(Observation seen)
+    {
+        var catalogs = CatalogComparison.Of(seen.Picture);
+        return from vip in catalogs.Vips
+               let owner = seen.Picture.Owners().GetValueOrDefault(vip.Name)
+               let gap = owner is null ? null : catalogs.GapOf(owner, vip.Name)
+               where gap is not null
+               group vip.Name by (Owner: owner, Gap: gap) into owned
+               select Row(
+                   "incomplete-owner",
+                   owned.Key.Gap.IsEstablished ? ProblemSeverity.Bad : ProblemSeverity.Warning,
+                   owned.Key.Owner,
+                   [.. owned],
+                   $"lacks {owned.Key.Gap.Text}, which other nodes have. Give all nodes the same configuration.");
+    }
+
+    // A backend that no node can use is reported from the table of servers.
+    private static IEnumerable<StatusMessages.ProblemRow> WithoutServers(Observation seen)
+    {
+        var (health, nodes) = (seen.Picture.Health, seen.CurrentReports.Select(report => report.Node).ToList());
+        return from node in nodes
+               from backend in seen.Settings.Backends.Select(backend => backend.Name)
+               where health.HasFailed(node, backend) && nodes.Exists(other => health.HasUsable(other, backend))
+               let vips = VipsServing(backend, seen).Where(vip => seen.Picture.Owners().GetValueOrDefault(vip) == node).ToImmutableArray()
+               where !vips.IsEmpty
+               select Row(
+                   "owner-without-servers", ProblemSeverity.Bad, node, vips, $"has no usable server of {backend}, although other nodes do. See pbm health show.");
+    }
+
+    private static IEnumerable<string> VipsServing(string backend, Observation seen)
+    {
+        var binds = seen.Settings.Frontends.Where(frontend => frontend.Serves(backend))
+            .SelectMany(frontend => frontend.Binds.AddRange(frontend.Kernel?.UdpBinds ?? [])).ToList();
+        return from vip in seen.Settings.Vips
+               where vip.Requires.Contains(backend)
+                   || vip.Addresses.Any(prefix => binds.Exists(bind => Net.Model.Binds.Overlaps(bind, new System.Net.IPEndPoint(prefix.Address, bind.Port))))
+               select vip.Name;
+    }
+
+    private static IEnumerable<StatusMessages.ProblemRow> Idle(Observation seen) =>
+        from report in seen.CurrentReports
+        where report.Load is { Idle.IsEmpty: false } && !seen.Picture.IsWithdrawn(report.Node)
+        select new StatusMessages.ProblemRow(
+            "cannot-own",
+            ProblemSeverity.Warning,
+            $"{report.Node} cannot take {NameList.Of(report.Load!.Idle)}. See the cause in pbm vip show on that node.",
+            "")
+        {
+            Nodes = [report.Node],
+        };
+
+    private static StatusMessages.ProblemRow Row(string kind, ProblemSeverity severity, string owner, ImmutableArray<string> vips, string fault) =>
+        new(kind, severity, $"{owner} owns {NameList.Of(vips)} but {fault}", "") { Nodes = [owner], Vips = vips };
+}

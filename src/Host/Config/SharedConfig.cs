@@ -1,0 +1,76 @@
+using System.Buffers.Binary;
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using HaActors.Net.Model;
+
+namespace HaActors.Host.Config;
+
+/// <summary>Computes the fingerprint by which nodes compare their configurations.</summary>
+internal static partial class SharedConfig
+{
+    // Bounds a page of keys on the wire. Longer paths are compared together under their common prefix.
+    private const int MaxPathLength = 250;
+
+    // Enough to notice a different secret, too few to confirm a guess of it.
+    private const long SecretDigestMask = 0xffff;
+
+    /// <summary>Blocks that describe the machine, and keys that usually differ between machines.</summary>
+    private static readonly string[] AlwaysLocal =
+    [
+        "akka", "ha.node", "ha.cluster", "ha.admin", "ha.log", "ha.vip-defaults.interface", "ha.vips.*.interface", "ha.track.*.interface",
+        "ha.vip-defaults.unicast-peers", "ha.vips.*.unicast-peers",
+    ];
+
+    /// <summary>Reads <c>ha.node.local-keys</c>.</summary>
+    public static ImmutableArray<string> ReadLocalKeys(Section node)
+    {
+        var keys = node.List("local-keys");
+        foreach (var key in keys.Where(key => !KeyPattern().IsMatch(key.Text)))
+            node.Reading.Fail(key, "must be the path of a key or block, such as ha.frontends.stats.bind; * stands for any one name");
+        return [.. keys.Select(key => key.Text)];
+    }
+
+    /// <param name="localKeys">Paths that are left out, with everything below them.</param>
+    public static ConfigFingerprint FingerprintOf(IEnumerable<WrittenValue> written, ServiceSettings settings, ImmutableArray<string> localKeys)
+    {
+        var local = AlwaysLocal.Concat(localKeys).Select(key => key.Split('.')).ToArray();
+        var orders = ConfigChanges.Orders(settings).Where(block => block.Names.Skip(1).Any())
+            .Select(block => new WrittenValue($"{block.Path}.(order)", string.Join(' ', block.Names), ""));
+        var values = written.Concat(orders).Where(value => !IsLocal(KeyOf(value), local)).ToList();
+        var digests = values.Zip(Secrets.Hide(values), (value, shown) => (Value: value, IsSecret: value.Value != shown.Value))
+            .GroupBy(each => KeyOf(each.Value))
+            .Select(key => new KeyDigest(
+                key.Key,
+                DigestOf(key.Select(each => $"{each.Value.Path}={each.Value.Value}")) & (key.Any(each => each.IsSecret) ? SecretDigestMask : -1)))
+            .OrderBy(key => key.Path, StringComparer.Ordinal)
+            .ToImmutableArray();
+        return new ConfigFingerprint($"{DigestOf(digests.Select(key => $"{key.Digest:x}")):x16}", digests);
+    }
+
+    private static string KeyOf(WrittenValue value) => value.Path.Split('[')[0] is var key && key.Length > MaxPathLength ? key[..MaxPathLength] : key;
+
+    private static bool IsLocal(string key, string[][] patterns)
+    {
+        var names = key.Split('.');
+        return Array.Exists(patterns, pattern => pattern.Length <= names.Length && Matches(pattern));
+
+        bool Matches(string[] pattern)
+        {
+            for (var i = 0; i < pattern.Length; i++)
+            {
+                if (pattern[i] != "*" && pattern[i] != names[i])
+                    return false;
+            }
+
+            return true;
+        }
+    }
+
+    private static long DigestOf(IEnumerable<string> lines) =>
+        BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', lines))));
+
+    [GeneratedRegex(@"^ha(\.([\w-]+|\*))+\z")]
+    private static partial Regex KeyPattern();
+}

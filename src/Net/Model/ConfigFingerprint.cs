@@ -1,0 +1,11 @@
+using System.Collections.Immutable;
+
+namespace HaActors.Net.Model;
+
+/// <summary>Digests of the part of the configuration that must be equal on all nodes. It contains no values.</summary>
+/// <param name="Hash">Of all keys and their digests.</param>
+/// <param name="Keys">In ordinal order of their paths.</param>
+public sealed record ConfigFingerprint(string Hash, ImmutableArray<KeyDigest> Keys);
+
+/// <summary>The digest of one key's value, including the contents of the files that it names.</summary>
+public sealed record KeyDigest(string Path, long Digest);

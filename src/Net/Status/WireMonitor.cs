@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+
+namespace HaActors.Net.Status;
+
+/// <summary>Holds the latest <see cref="WireView"/>. One per process; the redundancy engine writes, any thread reads.</summary>
+public sealed class WireMonitor(TimeProvider time)
+{
+    private volatile WireView _current = WireView.Empty;
+
+    /// <summary>Raised on the publisher's thread after each new view.</summary>
+    public event Action? Changed;
+
+    public WireView Current => _current;
+
+    /// <summary>Replaces the view, and fills in since when each peer and owner has been as it is.</summary>
+    public void Publish(WireView view)
+    {
+        var (before, now) = (_current, time.GetTimestamp());
+        _current = view with
+        {
+            Peers = [.. view.Peers.Select(peer => peer with { Since = before.Peers.FirstOrDefault(old => IsSame(old, peer))?.Since ?? now })],
+            Owners = view.Owners.ToImmutableDictionary(
+                pair => pair.Key,
+                pair => before.Owners.TryGetValue(pair.Key, out var old) && old.Address == pair.Value.Address ? old : pair.Value with { Since = now }),
+        };
+        Changed?.Invoke();
+
+        static bool IsSame(WirePeer old, WirePeer peer) => old.Addresses[0] == peer.Addresses[0] && old.IsSilent == peer.IsSilent;
+    }
+}

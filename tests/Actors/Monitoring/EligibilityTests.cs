@@ -1,0 +1,136 @@
+using System.Net;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Monitoring;
+using HaActors.Actors.Tests.Cluster;
+using HaActors.Net.Model;
+using HaActors.Tests.Fakes;
+using static HaActors.Actors.Tests.Monitoring.MixedSite;
+
+namespace HaActors.Actors.Tests.Monitoring;
+
+/// <summary>Planning for nodes with different configurations.</summary>
+public sealed class EligibilityTests
+{
+    private static readonly ServiceSettings FourVips = Full with { Vips = Samples.Vips(4) };
+
+    private static readonly ServiceSettings MoreBackends = Full with
+    {
+        Frontends = [Samples.Frontend with { ServerNames = [new ServerNameRule("api.example", "api")] }],
+        Backends = [Samples.Backend, Samples.Backend with { Name = "api" }],
+    };
+
+    [Fact]
+    public void VIP_that_the_leader_lacks_is_planned_and_can_be_moved()
+    {
+        var site = new MixedSite(FourVips, Full, Full);
+
+        Assert.Equal(["h2", "h3"], site.Ranked("v5"));
+        Assert.Equal(["h1", "h2", "h3"], site.Ranked("v4"));
+        Assert.Null(PlanningRules.RefuseMove(site.Picture, FourVips, "v5", "h3"));
+        Assert.Equal("h1 does not have v5 in its configuration", PlanningRules.RefuseMove(site.Picture, FourVips, "v5", "h1"));
+    }
+
+    [Fact]
+    public void Node_without_the_frontend_is_not_ranked()
+    {
+        var site = new MixedSite(Full, Full, NoFrontend);
+
+        Assert.All(Full.Vips, vip => Assert.Equal(["h1", "h2"], site.Ranked(vip.Name)));
+        Assert.Equal("h3 lacks a frontend on port 80, backend app", PlanningRules.RefuseMove(site.Picture, Full, "v1", "h3"));
+    }
+
+    [Fact]
+    public void Node_without_a_backend_is_not_ranked() => Assert.Equal(["h2", "h3"], new MixedSite(Full, MoreBackends, MoreBackends).Ranked("v1"));
+
+    [Fact]
+    public void Frontend_on_one_address_matters_only_for_that_VIP()
+    {
+        var bound = Full with { Frontends = [Samples.Frontend with { Binds = [new IPEndPoint(Full.Vips[0].Addresses[0].Address, 80)] }] };
+        var site = new MixedSite(bound, bound, NoFrontend);
+
+        Assert.Equal((2, 3), (site.Ranked("v1").Length, site.Ranked("v2").Length));
+    }
+
+    [Fact]
+    public void Incomplete_node_of_a_pair_remains_the_successor() =>
+        Assert.All(new MixedSite(NoFrontend, Full).Plan.Rankings.Values, ranking => Assert.Equal("h2 h1", string.Join(' ', ranking.Nodes)));
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void Rolling_addition_or_rename_moves_nothing(int nodes)
+    {
+        var renamed = Full with
+        {
+            Frontends = [Samples.Frontend with { Name = "web", Backend = "shop" }],
+            Backends = [Samples.Backend with { Name = "shop" }],
+        };
+        foreach (var next in new[] { MorePorts, MoreBackends, renamed })
+        {
+            var site = new MixedSite([.. Enumerable.Repeat(Full, nodes)]);
+            Assert.All(Enumerable.Range(1, nodes), node => Assert.Equal(0, site.Reload(node, next)));
+        }
+    }
+
+    [Fact]
+    public void Node_that_a_rollout_has_skipped_loses_its_VIPs_after_the_rollout_time()
+    {
+        var site = new MixedSite(Full, Full, Full);
+        site.Reload(1, MorePorts);
+        site.Reload(2, MorePorts);
+        var trigger = PlanningRules.Trigger(site.Input, 1, []);
+
+        site.Clock.Pass(CatalogHistory.RolloutTime);
+
+        Assert.NotEqual(trigger, PlanningRules.Trigger(site.Input, 1, []));
+        Assert.Equal(2, site.Replan());
+        Assert.Equal(["h1", "h2"], site.Ranked("v1"));
+    }
+
+    [Fact]
+    public void Port_of_a_minority_attracts_no_VIPs_and_keeps_those_that_it_serves()
+    {
+        var site = new MixedSite(Full, Full, Full);
+        site.Reload(1, MorePorts);
+        site.Clock.Pass(CatalogHistory.RolloutTime);
+
+        Assert.Equal(0, site.Replan());
+        var served = site.Plan.Rankings.Keys.First(vip => site.Plan.Owner(vip) == "h1");
+        Assert.Equal("h2 lacks a frontend on port 443", PlanningRules.RefuseMove(site.Picture, MorePorts, served, "h2"));
+    }
+
+    [Fact]
+    public void Nodes_that_each_lack_something_are_all_ranked()
+    {
+        var other = Full with { Frontends = [Samples.Frontend with { Binds = [new IPEndPoint(IPAddress.Any, 8080)] }] };
+        Assert.All(new MixedSite(Full, other).Input.Nodes, node => Assert.Empty(node.Gaps));
+    }
+
+    [Fact]
+    public void Node_of_an_earlier_version_is_assumed_to_have_what_the_leader_has()
+    {
+        var site = new MixedSite(FourVips, Full, null);
+
+        Assert.Equal(["h1", "h2", "h3"], site.Ranked("v1"));
+        Assert.Equal(["h2"], site.Ranked("v5"));
+    }
+
+    [Fact]
+    public void Group_goes_to_the_node_that_has_all_its_VIPs()
+    {
+        var all = Full with { Vips = [.. Samples.Vips(2).Select(vip => vip with { Together = "both" })] };
+        var site = new MixedSite(all with { Vips = [all.Vips[0]] }, all);
+
+        Assert.Equal(("h2", "h2"), (site.Plan.Owner("v1"), site.Plan.Owner("v2")));
+    }
+
+    [Fact]
+    public void Planner_waits_for_a_catalog_that_is_needed()
+    {
+        var picture = new MixedSite(FourVips, Full).Picture;
+
+        Assert.True(picture.IsSettled());
+        Assert.False(picture.Reporting("h2", report => report with { Catalog = null }).IsSettled());
+    }
+}

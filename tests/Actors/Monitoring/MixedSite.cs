@@ -1,0 +1,59 @@
+using System.Net;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Monitoring;
+using HaActors.Actors.Tests.Cluster;
+using HaActors.Net.Model;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Monitoring;
+
+/// <summary>Nodes h1 to hN, each with its own configuration, planned by h1. Plans take effect immediately.</summary>
+internal sealed class MixedSite
+{
+    public static readonly ServiceSettings Full = Samples.Settings("h1", Samples.Vips(6));
+    public static readonly ServiceSettings NoFrontend = Full with { Frontends = [], Backends = [] };
+    public static readonly ServiceSettings MorePorts = Full with
+    {
+        Frontends = [Samples.Frontend, Samples.Frontend with { Name = "tls", Binds = [new IPEndPoint(IPAddress.Any, 443)] }],
+    };
+
+    private readonly ServiceSettings?[] _settings;
+    private readonly CatalogHistory[] _histories;
+
+    /// <param name="settings">Null: a node of an earlier version.</param>
+    public MixedSite(params ServiceSettings?[] settings)
+    {
+        _settings = settings;
+        _histories = [.. settings.Select(_ => new CatalogHistory(Clock))];
+        Replan();
+    }
+
+    public HandClock Clock { get; } = new();
+
+    public Plan Plan { get; private set; } = Plan.None;
+
+    public ClusterPicture Picture => Enumerable.Range(0, _settings.Length).Aggregate(
+        Pictures.Of(_settings.Length, Plan),
+        (picture, i) => _settings[i] is { } settings && _histories[i].Update(settings, []) is { } own
+            ? picture.Reporting($"h{i + 1}", report => report with { CatalogHash = own.Hash, Catalog = own.Catalog })
+            : picture);
+
+    public PlannerInput Input =>
+        PlanningRules.InputFrom(Picture, _settings[0]!, PlanOrders.Of(Plan), new FlapScores(Full.Placement, Clock), false);
+
+    public string[] Ranked(string vip) => [.. Plan.Rankings[vip].Nodes.Order(StringComparer.Ordinal)];
+
+    /// <summary>Reloads a node, counted from 1, and returns how many VIPs move.</summary>
+    public int Reload(int node, ServiceSettings settings)
+    {
+        _settings[node - 1] = settings;
+        return Replan();
+    }
+
+    public int Replan()
+    {
+        var input = Input;
+        Plan = PlacementPlanner.Make(input);
+        return input.MovesTo(Plan);
+    }
+}

@@ -1,0 +1,24 @@
+using HaActors.Actors.Events;
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+
+namespace HaActors.Actors.Tests.Monitoring;
+
+public sealed class NotifyProblemTests : ActorTest
+{
+    [Fact]
+    public async Task Failed_program_is_a_problem_until_the_program_of_a_later_state_succeeds()
+    {
+        using var queues = new NotifyQueues(new ProgramRunner());
+        Start(NotifyActor.Props(queues, Services.Problems));
+
+        queues.Run("web", "notify-master", ["/bin/false"], [], Patience);
+        queues.Run("web", "notify", ["/bin/true"], [], Patience);
+        queues.Run("web", "notify", ["/bin/false"], [], Patience);
+        Expect<EventMessages.NotifyFailed>(failed => failed.Text.StartsWith("notify failed", StringComparison.Ordinal));
+        Assert.Equal(["web", "web notify"], Services.Problems.Current.Select(problem => problem.Subject));
+
+        queues.Run("web", "notify-backup", ["/bin/true"], [], Patience);
+        await UntilAsync(() => Services.Problems.Current is [{ Subject: "web notify" }]);
+    }
+}

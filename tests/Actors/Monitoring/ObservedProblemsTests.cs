@@ -1,0 +1,166 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Admin;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Monitoring;
+using HaActors.Actors.Tests.Cluster;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Monitoring;
+
+/// <summary>Status as h1 computes it. Node hN owns vN; the VIPs are on 10.0.0.0/24, and the cluster port is on another network.</summary>
+public sealed class ObservedProblemsTests
+{
+    private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(3));
+
+    private static readonly ClusterPicture Healthy = Enumerable.Range(1, 3).Aggregate(
+        Pictures.Of(3), (picture, i) => Observing(picture.Owning($"h{i}", $"v{i}"), $"h{i}", wire => wire with { Addresses = [$"10.0.0.{i}"] }));
+
+    private readonly HandClock _clock = new();
+    private readonly OwnerConflicts _conflicts = new();
+
+    private WireView _wire = new(
+        ["10.0.0.1"],
+        [new(["10.0.0.2"], HeartbeatReception.Good), new(["10.0.0.3"], HeartbeatReception.Good)],
+        ImmutableDictionary<string, WireOwner>.Empty.Add("v2", new("10.0.0.2")).Add("v3", new("10.0.0.3")),
+        []);
+
+    [Fact]
+    public void Healthy_cluster_has_no_problems() => Assert.Empty(After(10, Healthy));
+
+    [Fact]
+    public void Nodes_of_an_earlier_version_are_no_problem() =>
+        Assert.Empty(After(10, Healthy.Reporting("h2", report => report with { Observed = null })
+            .With("h2", node => node with { Address = node.Address.WithHost("10.0.0.2") })));
+
+    [Fact]
+    public void Second_owner_is_bad_only_after_the_time_of_a_planned_move()
+    {
+        var picture = Healthy.Owning("h2", "v1", "v2");
+        Assert.Empty(After(0.3, picture));
+
+        var row = Assert.Single(After(0.4, picture));
+        Assert.Equal(("several-owners", ProblemSeverity.Bad, "v1"), (row.Kind, row.Severity, Assert.Single(row.Vips)));
+        Assert.StartsWith("several owners of v1: h1, h2.", row.Text);
+        Assert.Empty(After(0, Healthy));
+    }
+
+    [Fact]
+    public void Last_claim_of_a_dead_node_is_not_a_second_owner()
+    {
+        _wire = _wire with { Peers = [new(["10.0.0.3"], HeartbeatReception.Silent) { Since = 5 }] };
+        var picture = Observing(Healthy.Owning("h1", "v1", "v3"), "h1", wire => wire with { Silent = ["10.0.0.3"] });
+
+        Assert.StartsWith("no heartbeats from h3 arrive at h1.", Assert.Single(After(1, picture)).Text);
+    }
+
+    [Theory]
+    [InlineData("10.0.0.3", "several owners of v2: h2, h3.")]
+    [InlineData("02:00:00:00:00:ee", "several owners of v2: 02:00:00:00:00:ee, h2.")]
+    public void Rival_that_another_node_observes_is_shown(string address, string text) =>
+        Assert.StartsWith(text, Assert.Single(After(0, Observing(Healthy, "h2", wire => wire with { Rivals = [new("v2", address)] }))).Text);
+
+    [Fact]
+    public void Loss_between_two_other_nodes_is_shown() => Assert.StartsWith(
+        "heartbeats from h3 to h2 are being lost.", Assert.Single(After(0, Observing(Healthy, "h2", wire => wire with { Lossy = ["10.0.0.3"] }))).Text);
+
+    [Fact]
+    public void Silence_of_a_node_that_stops_or_takes_part_in_no_election_is_no_problem()
+    {
+        var picture = Observing(Healthy, "h1", wire => wire with { Silent = ["10.0.0.3"] });
+
+        Assert.Empty(After(0, picture.Reporting("h3", report => report with { Drained = true })));
+        Assert.Empty(After(0, Observing(picture, "h3", wire => wire with { Addresses = [] })));
+    }
+
+    [Fact]
+    public void Node_behind_a_blocked_cluster_port_still_owns_its_VIPs()
+    {
+        var removed = Healthy.With(AbsenceTable.Empty.Saying("h3", "127.77.0.13:1", false, DateTimeOffset.UnixEpoch))
+            .With(Healthy.View with { Nodes = Healthy.View.Nodes.Remove("h3") });
+        foreach (var picture in new[] { Healthy.With("h3", node => node with { Reachable = false }), removed })
+        {
+            Assert.StartsWith("h3 is running, but its cluster port cannot be reached.", Assert.Single(After(10, picture)).Text);
+            Assert.Equal(["h1", "h2", "h3"], Owners(picture));
+        }
+    }
+
+    [Fact]
+    public void Another_cluster_of_the_same_name_is_a_problem_only_if_it_owns_a_VIP()
+    {
+        _wire = _wire with { Peers = _wire.Peers.Add(new(["10.0.0.9"], HeartbeatReception.Good)) };
+        Assert.Empty(After(10, Healthy));
+
+        _wire = _wire with { Owners = _wire.Owners.SetItem("v3", new("10.0.0.9")) };
+        Assert.StartsWith("10.0.0.9 owns v3 and is not a node of this cluster.", Assert.Single(After(0, Healthy.Owning("h3"))).Text);
+        Assert.Equal(["h1", "h2", "10.0.0.9"], Owners(Healthy.Owning("h3")));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(5, true)]
+    public void Node_outside_the_cluster_warns_after_the_time_to_join(int seconds, bool warns) => Assert.Equal(
+        warns, NetworkProblems.Rows(Observe(ClusterPicture.Empty(Healthy.View.Self)), TimeSpan.FromSeconds(seconds)).Any(row => row.Kind == "not-a-member"));
+
+    [Fact]
+    public void Owner_that_alone_finds_all_servers_down_is_bad()
+    {
+        var picture = new[] { ("h1", "up"), ("h2", "down") }.Aggregate(
+            Healthy, (merged, each) => merged.With(new ClusterMessages.HealthReport(each.Item1, 1, 1, "app", [new("s1", each.Item2, "", "", 0, 0)])));
+
+        Assert.StartsWith("h2 owns v2 but has no usable server of app", Assert.Single(After(0, picture)).Text);
+    }
+
+    [Fact]
+    public void Owner_that_lacks_a_frontend_is_bad_and_one_that_awaits_a_rollout_is_a_warning()
+    {
+        var site = new MixedSite(MixedSite.Full, MixedSite.Full, MixedSite.NoFrontend);
+        var row = Assert.Single(OwnerProblems.Rows(Observe(site.Picture.Owning("h1").Owning("h2").Owning("h3", "v1"))), each => each.Kind == "incomplete-owner");
+        Assert.Equal(ProblemSeverity.Bad, row.Severity);
+        Assert.StartsWith("h3 owns v1 but lacks a frontend on port 80", row.Text);
+
+        site = new MixedSite(MixedSite.Full, MixedSite.Full);
+        site.Reload(1, MixedSite.MorePorts);
+        Assert.Equal(ProblemSeverity.Warning, Assert.Single(OwnerProblems.Rows(Observe(site.Picture))).Severity);
+    }
+
+    [Fact]
+    public void Node_that_cannot_take_over_is_a_warning() => Assert.Equal("cannot-own", Assert.Single(After(0, Healthy.Idle("h2", "v1"))).Kind);
+
+    [Fact]
+    public void Different_keys_are_fetched_in_pages_and_named()
+    {
+        ImmutableArray<KeyDigest> common = [.. Enumerable.Range(0, 200).Select(i => new KeyDigest($"ha.backends.app.servers.s{i}.address", i))];
+        var own = new ConfigFingerprint("a", [.. common, new("ha.vips.v1.id", 1), new("ha.vips.v2.id", 2), new("ha.vips.v2.weight", 2)]);
+        var other = new ConfigFingerprint("b", [.. common, new("ha.vips.v1.id", 7)]);
+        var seen = Observe(Healthy.Reporting("h3", report => report with { ConfigHash = "b" })) with { Settings = Settings with { Fingerprint = own } };
+        var comparison = new ConfigComparison();
+
+        var (node, first) = Assert.Single(comparison.Update(seen));
+        for (var request = first; request is not null;)
+            request = comparison.Add(ConfigComparison.Page(other, request)!);
+
+        Assert.Equal("h3", node);
+        Assert.Null(comparison.Add(ConfigComparison.Page(other, first)!));
+        Assert.Empty(comparison.Update(seen));
+        Assert.StartsWith("the configuration of h3 differs from that of h1 in ha.vips.v1.id, ha.vips.v2. ", Assert.Single(comparison.Rows(seen)).Text);
+    }
+
+    private static ClusterPicture Observing(ClusterPicture picture, string node, Func<StatusMessages.WireReport, StatusMessages.WireReport> change) =>
+        picture.Reporting(node, report => report with { Observed = change(report.Observed ?? new([], [], [], [])) });
+
+    private Observation Observe(ClusterPicture picture) => new(Settings, picture, _wire, _clock);
+
+    private IEnumerable<string> Owners(ClusterPicture picture) => ObservedOwners
+        .Complete(ClusterTables.Vips(Settings, picture, new Dictionary<string, VipMessages.VipStateChanged>()).Rows, Observe(picture)).Select(row => row.Owner);
+
+    private List<StatusMessages.ProblemRow> After(double seconds, ClusterPicture picture)
+    {
+        _conflicts.Update(picture, _clock.GetTimestamp());
+        _clock.Pass(TimeSpan.FromSeconds(seconds));
+        var seen = Observe(picture);
+        return [.. _conflicts.Rows(seen), .. OwnerProblems.Rows(seen), .. NetworkProblems.Rows(seen, TimeSpan.Zero)];
+    }
+}

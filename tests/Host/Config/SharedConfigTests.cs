@@ -1,0 +1,53 @@
+using HaActors.Net.Model;
+
+namespace HaActors.Host.Tests.Config;
+
+public sealed class SharedConfigTests
+{
+    private const string Site = Reading.Node + Reading.App + """
+        ha.vips.web { id = 51, addresses = ["10.77.0.101/24"], protocol = carp, password = secret }
+        ha.frontends.www { bind = ["*:80"], backend = app }
+
+        """;
+
+    [Theory]
+    [InlineData("ha.node { name = h2, weight = 50 }")]
+    [InlineData("ha.log.level = debug")]
+    [InlineData("ha.admin.pbm.port = 9111")]
+    [InlineData("ha.vips.web.interface = eth0")]
+    [InlineData("# only a comment")]
+    [InlineData("ha.node.local-keys = [\"ha.frontends.*.maxconn\"], ha.frontends.www.maxconn = 5")]
+    [InlineData("ha.node.local-keys = [\"ha.placement\"], ha.placement.max-moves = 5")]
+    public void Local_key_does_not_change_the_hash(string more) => Assert.Equal(Of(Site).Hash, Of(Site + more).Hash);
+
+    [Theory]
+    [InlineData("ha.frontends.www.maxconn = 5", "ha.frontends.www.maxconn")]
+    [InlineData("ha.frontends.www.bind = [\"*:80\", \"*:81\"]", "ha.frontends.www.bind")]
+    [InlineData("ha.vips.web.password = other", "ha.vips.web.password")]
+    public void Shared_key_changes_its_digest_and_the_hash(string more, string key)
+    {
+        var (before, after) = (Of(Site), Of(Site + more));
+        Assert.NotEqual(before.Hash, after.Hash);
+        Assert.Equal(key, Assert.Single(after.Keys.Except(before.Keys)).Path);
+    }
+
+    [Fact]
+    public void Order_of_servers_is_compared()
+    {
+        const string Second = "ha.backends.app.servers.s2.address = \"10.77.0.13:8080\"\n";
+        Assert.Equal("ha.backends.app.servers.(order)", Assert.Single(Of(Site + Second).Keys.Except(Of(Second + Site).Keys)).Path);
+    }
+
+    [Fact]
+    public void Secret_contributes_only_16_bits() =>
+        Assert.InRange(Of(Site).Keys.Single(key => key.Path == "ha.vips.web.password").Digest, 0, ushort.MaxValue);
+
+    [Theory]
+    [InlineData("frontends.www")]
+    [InlineData("ha")]
+    [InlineData("ha.frontends.w*")]
+    public void Local_key_that_is_not_a_path_is_rejected(string key) =>
+        Assert.Contains("must be the path of a key", Reading.Bad($"{Site}ha.node.local-keys = [\"{key}\"]").Rule);
+
+    private static ConfigFingerprint Of(string text) => Reading.Good(text).Services.Fingerprint!;
+}

@@ -1,0 +1,77 @@
+using HaActors.Net.Redundancy;
+using HaActors.Net.Redundancy.Runtime;
+using HaActors.Net.Status;
+using HaActors.Net.Wire;
+using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
+
+namespace HaActors.Net.Tests.Redundancy.Runtime;
+
+public sealed class WireObserverTests : IDisposable
+{
+    private readonly LoopUnderTest _test = new();
+    private uint _sequence;
+
+    private WireView View => _test.Wire.Current;
+
+    public void Dispose() => _test.Dispose();
+
+    [Fact]
+    public void Backup_observes_the_owner_until_its_last_VIP_is_closed()
+    {
+        _test.Vips.Open(Vip() with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
+        _test.Hear(200, interval: 4000);
+        PassUntil(() => View.Owners.ContainsKey("web"));
+        Assert.Equal(("10.77.0.12", "10.77.0.11"), (View.Owners["web"].Address, Assert.Single(View.OwnAddresses)));
+
+        _test.Vips.CloseAll("test");
+        PassUntil(() => View.OwnAddresses.IsEmpty && View.Owners.IsEmpty);
+    }
+
+    [Fact]
+    public void Router_that_keeps_advertising_is_a_rival_of_the_master()
+    {
+        _test.Vips.Open(Vip(), 200, _test.Link);
+        PassUntil(() => _test.StateOf(51) == VipState.Master);
+
+        PassUntil(() => !View.Rivals.IsEmpty, () => _test.Hear(100));
+
+        Assert.Equal("10.77.0.12", View.Rivals["web"]);
+    }
+
+    [Fact]
+    public void Single_advertisement_is_not_a_rival()
+    {
+        _test.Vips.Open(Vip(), 200, _test.Link);
+        PassUntil(() => _test.StateOf(51) == VipState.Master);
+
+        _test.Hear(100);
+        SendHeartbeat(1);
+        PassUntil(() => View.Peers is [{ IsSilent: true }]);
+
+        Assert.Empty(View.Rivals);
+    }
+
+    [Fact]
+    public void Heartbeats_are_good_then_lossy_then_silent()
+    {
+        _test.Vips.Open(Vip(), 200, _test.Link);
+        PassUntil(() => View.Peers is [{ Reception: HeartbeatReception.Good }], () => SendHeartbeat(1));
+        PassUntil(() => View.Peers is [{ Reception: HeartbeatReception.Lossy }], () => SendHeartbeat(2));
+        PassUntil(() => View.Peers is [{ Reception: HeartbeatReception.Silent, Addresses: ["10.77.0.12"] }]);
+    }
+
+    private void PassUntil(Func<bool> condition, Action? meanwhile = null) => _test.PassUntil(() =>
+    {
+        meanwhile?.Invoke();
+        Thread.Sleep(5);
+        return condition();
+    });
+
+    private void SendHeartbeat(uint step)
+    {
+        var frame = new byte[Beat.LongestFrame];
+        var length = Beat.Write(frame, new MacAddress(0x0200_0000_0002), PeerWatch.IdOf("test"), 7, [LoopUnderTest.Peer]);
+        Beat.Renew(frame, _sequence += step, 0, Beat.Group);
+        _test.ToHear.Enqueue(frame[..length]);
+    }
+}
