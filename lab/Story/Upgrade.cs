@@ -1,10 +1,11 @@
+using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Story;
 
 /// <summary>
-/// A site of an earlier version moves to this one, node by node, as docs/operations.md has it. Nodes of the two may not understand each other: then there
-/// are two clusters meanwhile, and adverts alone decide between them who has an address.
+/// Upgrades a site from an earlier version node by node, as docs/operations.md describes, and checks that no address, connection or
+/// operator command is lost. Versions with different engines form two clusters meanwhile, which share the addresses by adverts alone.
 /// </summary>
 internal static class Upgrade
 {
@@ -20,35 +21,37 @@ internal static class Upgrade
     public static void Tell(StoryTeller story, LabSite site)
     {
         var (present, traces) = (site.Nodes[0].Programs, site.Traces());
-        foreach (var node in site.Nodes)
-            (node.Programs, node.IsEarlier) = (site.EarlierPrograms, true);
-        site.Configure("");
-        story.Say(Shell.Run(Path.Combine(site.EarlierPrograms, "haactors"), "version").ReplaceLineEndings("; "));
-        ThreeNodes.Start(story, site);
-        story.Await(Limit, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
+        var commands = new UpgradeCommands(story, site, present);
+        var version = Shell.Run(Path.Combine(site.EarlierPrograms, "haactors"), "version");
+        // The embedded engine cannot exchange messages with Akka.NET, so the state of its cluster ends with that cluster.
+        var isOneCluster = !version.Contains("engine: embedded", StringComparison.Ordinal);
+        story.Say(version.ReplaceLineEndings("; "));
+        StartEarlierVersion(story, site);
+        if (isOneCluster)
+            commands.SetBeforeUpgrade();
 
-        foreach (var node in site.Nodes)
+        foreach (var (index, node) in site.Nodes.Index())
         {
-            // Who is alone in its cluster can give its addresses to nobody: the new program does it in its stead.
-            var isLast = LabSite.Members(node).Count == 1;
-            story.Step($"{node.Name} is {(isLast ? "the last one of its cluster: it is stopped by hand-over" : "drained, stopped")}, and started as this version");
-            Measure(story, site, () =>
-            {
-                if (!isLast)
-                    Order(story, node, "drain", "-node", node.Name, "-wait", "yes", "-timeout", "50s");
-                story.Check((isLast ? node.HandOver(present) : node.Stop()) == 0, $"{node.Name} ended with exit status 0");
-                story.Await(Limit, "every address has one owner", () => site.Holders().Count == site.Addresses.Count);
-                (node.Programs, node.IsEarlier) = (present, false);
-                site.Configure("");
+            Replace(story, site, commands, node, present);
+            if (isOneCluster)
+                commands.CheckAllHold();
+            if (isOneCluster && index == 1)
+                commands.SetWhileMixed();
+        }
+
+        if (isOneCluster)
+        {
+            story.Step("All nodes are killed and started: the commands from before the upgrade are on disk");
+            foreach (var node in site.Nodes)
+                node.Kill();
+            foreach (var node in site.Nodes)
                 node.Start();
-                story.Require(Limit, $"{node.Name} is up", () => LabSite.Members(node).Any(row => row["name"] == node.Name && row["status"] == "up"));
-                Order(story, node, "undrain", "-node", node.Name);
-                story.Require(Limit, "nothing is left to move", () => node.Pbm("vip", "plan", "-o", "json") is { Status: 0 } plan && plan.Output.Trim() == "[]");
-            });
-            story.Say($"owners: {string.Join(", ", site.Holders().OrderBy(pair => pair.Key).Select(pair => $"{pair.Key} {pair.Value}"))}");
+            story.Require(Limit, "all nodes are members", () => LabSite.IsOneCluster(site.Nodes));
+            commands.CheckAllHold();
         }
 
         story.Step("All of this version");
+        commands.ResetAll();
         RollingRestart.AwaitRest(story, site, site.Nodes);
         story.Await(Limit, "no rule, route, loopback address, filter or setting is left", () => site.Traces() == traces);
         foreach (var node in site.Nodes)
@@ -57,6 +60,44 @@ internal static class Upgrade
             var complaints = lines.Where(line => line.Contains(" WARNING ", StringComparison.Ordinal) || line.Contains(" ERROR ", StringComparison.Ordinal)).ToList();
             story.Say($"{node.Name} has logged {lines.Count} lines since, {complaints.Count} of them warnings or errors{string.Concat(complaints.Take(5).Select(line => $"\n      {line}"))}");
         }
+    }
+
+    private static void StartEarlierVersion(StoryTeller story, LabSite site)
+    {
+        var first = site.Nodes[0];
+        var (status, _, _) = Shell.Try(
+            "ip", "netns", "exec", LabNetwork.Namespace(first.Name), Path.Combine(site.EarlierPrograms, "haactors"), "check", "--config", first.Config);
+        foreach (var node in site.Nodes)
+        {
+            (node.Programs, node.IsEarlier) = (site.EarlierPrograms, status != 0);
+            node.UseStateFolder();
+        }
+
+        LabSite.Share(UpgradeCommands.Config);
+        site.Configure("");
+        ThreeNodes.Start(story, site);
+        story.Await(Limit, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
+    }
+
+    private static void Replace(StoryTeller story, LabSite site, UpgradeCommands commands, LabNode node, string present)
+    {
+        // A node that is alone in its cluster has no peer to take its addresses: the new program hands them over for it.
+        var isLast = LabSite.Members(node).Count == 1;
+        story.Step($"{node.Name} is {(isLast ? "the last one of its cluster: it is stopped by hand-over" : "drained, stopped")}, and started as this version");
+        Measure(story, site, () =>
+        {
+            if (!isLast)
+                commands.DrainAndWait(node);
+            story.Check((isLast ? node.HandOver(present) : node.Stop()) == 0, $"{node.Name} ended with exit status 0");
+            story.Await(Limit, "every address has one owner", () => site.Holders().Count == site.Addresses.Count);
+            (node.Programs, node.IsEarlier) = (present, false);
+            site.Configure("");
+            node.Start();
+            story.Require(Limit, $"{node.Name} is up", () => LabSite.Members(node).Any(row => row["name"] == node.Name && row["status"] == "up"));
+            commands.Undrain(node);
+            story.Require(Limit, "nothing is left to move", () => PageReader.Read(node.Name, LabNode.PagesPort, "/plan.json")?.Trim() == "[]");
+        });
+        story.Say($"owners: {string.Join(", ", site.Holders().OrderBy(pair => pair.Key).Select(pair => $"{pair.Key} {pair.Value}"))}");
     }
 
     private static void Measure(StoryTeller story, LabSite site, Action happening)
@@ -72,11 +113,5 @@ internal static class Upgrade
         var shorts = result.Errors.Count(error => error.Contains("short", StringComparison.Ordinal));
         story.Check(result.Errors.Count == shorts, $"{result.Errors.Count - shorts} of {result.Opened} long connections broke");
         story.Check(shorts == 0, $"{shorts} of {result.Shorts + shorts} short ones broke{string.Concat(result.Errors.Take(3).Select(error => $"; {error}"))}");
-    }
-
-    private static void Order(StoryTeller story, LabNode asked, params string[] order)
-    {
-        var (status, output, error) = asked.Pbm(["node", .. order]);
-        story.Check(status == 0, $"node {string.Join(' ', order)}{(status == 0 ? "" : $": {output.Trim()} {error.Trim()}")}");
     }
 }
