@@ -13,6 +13,8 @@ usage: ./ha COMMAND
   build                     the programs: artifacts/bin/haactors and artifacts/bin/pbm
   test [NAME...]            builds and runs the tests; with names only those projects (Net, Actors, Host, Embedded, Engine, Cluster, Lab)
   lab [SCENARIO] [--keep]   three nodes and a client in network namespaces, and a story that is measured; ./ha lab --help lists more
+  lab explore [--seed N] [--minutes M]
+                            injects random faults into a cluster and checks its invariants (docs/explore.md)
   lab down                  removes every trace of a lab
   bench NAME [OPTION...]    measures side by side; ./ha bench lists the names
   package [ARCHITECTURE]    a Debian package and a tar.gz that need no .NET, in artifacts/package; amd64 or arm64

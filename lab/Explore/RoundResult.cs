@@ -23,20 +23,32 @@ internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Detail
     /// <summary>The effects of a stall, such as a takeover and its reversal, last about this long.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(1);
 
+    /// <summary>One fault can break a hundred connections. The timeline lists them all.</summary>
+    private const int MaxDetailsPerInvariant = 4;
+
     public static RoundResult Of(RoundRecord round, IEnumerable<Invariant> invariants)
     {
-        var results = invariants.SelectMany(invariant => invariant.Check(round)).Select(violation => Judge(round, violation)).Concat(
-            from stall in round.Stalls
-            where stall.OfProbes && stall.To - stall.From >= MaxBlindTime
-            select (Outcome: Outcome.Inconclusive, Text: $"the probes stalled for {Milliseconds(stall.To - stall.From)} at {Clock.Format(stall.From)}"))
-            .OrderByDescending(result => result.Outcome).ToList();
-        return new RoundResult(results.FirstOrDefault().Outcome, [.. results.Select(result => result.Text)]);
+        var judged = invariants.SelectMany(invariant => invariant.Check(round)).Select(violation => Judge(round, violation)).ToList();
+        var blind = round.Stalls.Where(stall => stall.OfProbes && stall.To - stall.From >= MaxBlindTime)
+            .Select(stall => $"the probes stalled for {Milliseconds(stall.To - stall.From)} at {Clock.Format(stall.From)}").ToList();
+        var details = judged.OrderByDescending(each => each.Outcome).GroupBy(each => (each.Outcome, each.Invariant), each => each.Text)
+            .SelectMany(texts => texts.Count() <= MaxDetailsPerInvariant
+                ? texts
+                : texts.Take(MaxDetailsPerInvariant).Append($"and {texts.Count() - MaxDetailsPerInvariant} more of this kind"));
+        var outcome = judged.Select(each => each.Outcome).Append(blind.Count > 0 ? Outcome.Inconclusive : Outcome.Passed).Max();
+        return new RoundResult(outcome, [.. details, .. blind]);
     }
 
-    private static (Outcome Outcome, string Text) Judge(RoundRecord round, Violation violation) =>
-        round.StalledBetween(violation.From - Aftermath, violation.To) is { Ticks: > 0 } stalled && stalled >= violation.Margin
-            ? (Outcome.Inconclusive, $"not judged, the machine stalled for {Milliseconds(stalled)}: {violation.Invariant}: {violation.Evidence}")
-            : (Outcome.Failed, $"violated: {violation.Invariant}: {violation.Evidence}");
+    private static (Outcome Outcome, string Invariant, string Text) Judge(RoundRecord round, Violation violation)
+    {
+        var (from, text) = (violation.From - Aftermath, $"{violation.Invariant}: {violation.Evidence}");
+        var stalled = round.StalledBetween(from, violation.To);
+        var isExplained = stalled > TimeSpan.Zero
+            && (stalled >= violation.StarvationMargin || round.StalledBetween(from, violation.To, onlyProbes: true) >= violation.Margin);
+        return isExplained
+            ? (Outcome.Inconclusive, violation.Invariant, $"not judged, the machine stalled for {Milliseconds(stalled)}: {text}")
+            : (Outcome.Failed, violation.Invariant, $"violated: {text}");
+    }
 
     private static string Milliseconds(TimeSpan time) => $"{time.TotalMilliseconds:0} ms";
 }

@@ -47,7 +47,7 @@ internal sealed class ClientConnection : IDisposable
             return;
         var error = _isSent ? Receive() : Send();
         if (error is not (SocketError.Success or SocketError.WouldBlock))
-            Error = error == SocketError.Disconnecting ? "closed by the node" : error.ToString();
+            Error = error == SocketError.Shutdown ? "closed by the node" : error.ToString();
         else if (error == SocketError.WouldBlock && now - LastRequest > timeout)
             Error = $"no response within {timeout.TotalSeconds} s";
     }
@@ -68,7 +68,7 @@ internal sealed class ClientConnection : IDisposable
         if (error != SocketError.Success)
             return error;
         if (length == 0)
-            return SocketError.Disconnecting;
+            return SocketError.Shutdown;
         (Node, IsWaiting) = (Encoding.ASCII.GetString(buffer[..length]).TrimEnd().Split('\n')[^1], false);
         return SocketError.Success;
     }

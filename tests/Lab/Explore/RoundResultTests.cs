@@ -1,0 +1,67 @@
+using HaActors.Lab.Explore;
+using HaActors.Lab.Explore.Invariants;
+using HaActors.Lab.Explore.Probes;
+using static HaActors.Lab.Tests.Explore.Records;
+
+namespace HaActors.Lab.Tests.Explore;
+
+public sealed class RoundResultTests
+{
+    /// <summary>Two owners for two seconds longer than a planned move may take.</summary>
+    private static readonly RoundRecord TwoOwners = Empty with { Owners = [.. Owners(10, 12.3, "h1", "h2")] };
+
+    private static readonly LostConnection Loss = new(At(0), At(5), Vip, "h1", "ConnectionReset");
+
+    [Fact]
+    public void Round_without_violations_passes_despite_short_stalls() =>
+        Assert.Equal(Outcome.Passed, Judge(Empty, Stall(1, 1.2, ofProbes: true), Stall(3, 5)).Outcome);
+
+    [Fact]
+    public void Round_in_which_the_probes_stalled_is_inconclusive() =>
+        Assert.Equal(Outcome.Inconclusive, Judge(Empty, Stall(1, 1.6, ofProbes: true)).Outcome);
+
+    [Fact]
+    public void Violation_fails_the_round_and_names_invariant_and_evidence()
+    {
+        var result = Judge(TwoOwners);
+        Assert.Equal(Outcome.Failed, result.Outcome);
+        Assert.Equal(["violated: one owner: 10.77.0.101 was owned by h1+h2 from 00:00:10.300 for 2.0 s, while no node was disturbed"], result.Details);
+    }
+
+    [Fact]
+    public void Violation_that_stalls_can_explain_is_inconclusive_and_still_shown()
+    {
+        var result = Judge(TwoOwners, Stall(9.5, 10.5), Stall(11, 12.1));
+        Assert.Equal(Outcome.Inconclusive, result.Outcome);
+        Assert.Contains("the machine stalled for 2100 ms: one owner", Assert.Single(result.Details));
+    }
+
+    [Fact]
+    public void Shorter_stall_does_not_explain_a_violation() => Assert.Equal(Outcome.Failed, Judge(TwoOwners, Stall(10, 11)).Outcome);
+
+    [Fact]
+    public void Overlapping_stalls_count_once() => Assert.Equal(Outcome.Failed, Judge(TwoOwners, Stall(10, 11.5), Stall(10.2, 11.6)).Outcome);
+
+    [Fact]
+    public void Stall_at_another_time_does_not_explain_a_violation() =>
+        Assert.Equal(Outcome.Failed, Judge(TwoOwners, Stall(1, 8, ofProbes: true), Stall(13, 19)).Outcome);
+
+    [Theory]
+    [InlineData(0.2, true, false)]
+    [InlineData(0.6, false, true)]
+    [InlineData(1.1, false, false)]
+    public void Lost_connection_is_explained_by_a_short_pause_or_a_long_starvation(double seconds, bool ofProbes, bool isFailed)
+    {
+        var round = Empty with { Losses = [Loss], Stalls = [Stall(5 - seconds, 5, ofProbes)] };
+        Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.Of(round, [new ConnectionsSurvive()]).Outcome);
+    }
+
+    [Fact]
+    public void Many_violations_of_one_invariant_are_counted()
+    {
+        var result = RoundResult.Of(Empty with { Losses = [.. Enumerable.Repeat(Loss, 10)] }, [new ConnectionsSurvive()]);
+        Assert.Equal(["and 6 more of this kind"], result.Details.Skip(4));
+    }
+
+    private static RoundResult Judge(RoundRecord round, params MachineStall[] stalls) => RoundResult.Of(round with { Stalls = stalls }, [new OneOwner()]);
+}

@@ -1,0 +1,74 @@
+using HaActors.Lab.Explore;
+using HaActors.Lab.Explore.Faults;
+
+namespace HaActors.Lab.Tests.Explore;
+
+public sealed class ScheduleTests
+{
+    private static readonly List<Schedule> Schedules = [.. Enumerable.Range(0, 300).Select(seed => ScheduleGenerator.Generate(seed))];
+
+    private static IEnumerable<Round> Rounds => Schedules.Concat(NamedSchedules.All.Values).SelectMany(schedule => schedule.Rounds);
+
+    [Fact]
+    public void Same_seed_gives_the_same_schedule() =>
+        Assert.All(Schedules.Index(), pair => Assert.Equal(pair.Item.ToString(), ScheduleGenerator.Generate(pair.Index).ToString()));
+
+    /// <summary>The first outputs of SplitMix64 for state 0 are 0xE220A8397B1DCDAF, 0x6E789E6AA1B965F4 and 0x06C45D188009454F.</summary>
+    [Fact]
+    public void Random_numbers_do_not_depend_on_the_process_or_the_runtime()
+    {
+        var random = new SeededRandom(0);
+        Assert.Equal([0xCDAF, 0x65F4, 0x454F], [random.Next(0, 0xFFFF), random.Next(0, 0xFFFF), random.Next(0, 0xFFFF)]);
+    }
+
+    [Fact]
+    public void Different_seeds_give_different_rounds() =>
+        Assert.Equal(Schedules.Count, Schedules.Select(schedule => string.Concat(schedule.Rounds)).Distinct().Count());
+
+    [Fact]
+    public void Fewer_rounds_are_the_beginning_of_the_same_schedule()
+    {
+        var shorter = ScheduleGenerator.Generate(7, rounds: 2);
+        Assert.Equal(string.Concat(Schedules[7].Rounds.Take(2)), string.Concat(shorter.Rounds));
+        Assert.Equal("--seed 7 --rounds 2", shorter.Name);
+    }
+
+    [Fact]
+    public void Three_consecutive_seeds_cover_every_size() =>
+        Assert.Equal([2, 3, 5], Schedules.Skip(40).Take(3).Select(schedule => schedule.Nodes).Order());
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void Every_kind_of_fault_and_setting_occurs_at_every_size(int nodes)
+    {
+        var kinds = typeof(Fault).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Fault)) && !type.IsAbstract);
+        var faults = Schedules.Where(schedule => schedule.Nodes == nodes)
+            .SelectMany(schedule => schedule.Rounds).SelectMany(round => round.Steps, (_, step) => step.Fault).ToList();
+
+        Assert.Empty(kinds.Except(faults.Select(fault => fault.GetType())));
+        Assert.Empty(SiteLayout.Settings(SiteLayout.NodeNames(nodes)).Except(faults.OfType<OperatorCommand>().Select(command => command.Setting)));
+    }
+
+    [Fact]
+    public void Round_has_at_most_one_process_fault_per_node() => Assert.All(Rounds, round =>
+        Assert.Distinct(round.Steps.Select(step => step.Fault).OfType<ProcessFault>().SelectMany(fault => fault.Nodes)));
+
+    [Fact]
+    public void Round_has_at_most_one_command_per_setting() => Assert.All(Rounds, round =>
+        Assert.Distinct(round.Steps.Select(step => step.Fault).OfType<OperatorCommand>().Select(command => command.Setting)));
+
+    [Fact]
+    public void Every_fault_has_a_time_to_heal() => Assert.All(Rounds.SelectMany(round => round.Steps), step =>
+        Assert.Equal(step.Fault is not (OperatorCommand or Reload), step.Duration > 0));
+
+    [Fact]
+    public void Partition_leaves_at_least_half_of_the_nodes_with_the_client() => Assert.All(Schedules, schedule => Assert.All(
+        schedule.Rounds.SelectMany(round => round.Steps).Where(step => step.Fault is Partition or OneWayPartition),
+        step => Assert.InRange(step.Fault.Disturbs.Count, 1, schedule.Nodes / 2)));
+
+    [Fact]
+    public void Blocked_port_reload_and_command_excuse_no_node() => Assert.All(Rounds.SelectMany(round => round.Steps), step =>
+        Assert.Equal(step.Fault is BlockedClusterPort or Reload or OperatorCommand, step.Fault.Disturbs.Count == 0));
+}
