@@ -1,4 +1,5 @@
 using HaActors.Host.Config;
+using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Tls;
 
@@ -18,6 +19,7 @@ internal static class CheckNotes
         .. MissingPrograms.Of(settings.Services),
         .. RootPrograms.Notes(settings.Services),
         .. IdleFrontends.Of(settings, interfaces),
+        .. BlockedFrontends(settings.Services, interfaces),
         .. SessionLogs.Faults(settings),
         .. Certificates(settings, now),
         .. UnusedCertificates(settings.Services),
@@ -38,6 +40,13 @@ internal static class CheckNotes
         from certificate in new CertificateSelection(frontend.Tls!.Certificates).Unused
         select $"ha.frontends.{frontend.Name}.tls.certificates: {certificate.ChainFile} is never used, because earlier certificates "
             + "with the same key type have all its names. Remove it or list it first.";
+
+    private static IEnumerable<string> BlockedFrontends(ServiceSettings settings, Interfaces interfaces) =>
+        from cause in ForwardingInspection.Run(
+            interfaces.Has(settings.Node.Interface) ? settings.Frontends : [],
+            name => settings.Backends.Where(backend => backend.Name == name).SelectMany(backend => backend.Servers))
+        orderby cause.Key
+        select $"ha.frontends.{cause.Key}.mode = kernel: {cause.Value}";
 
     private static IEnumerable<string> Certificates(HostSettings settings, DateTime now)
     {

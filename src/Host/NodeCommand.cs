@@ -68,7 +68,7 @@ internal static class NodeCommand
         {
             log = SessionLogs.Open(reloader.Current);
             signals.ReopenRequested += () => SessionLogs.Reopen(log);
-            var forwarding = new KernelForwarding(news, text => HostLog.Current.Warning("forward", text));
+            var forwarding = new KernelForwarding(news, text => HostLog.Current.Warning("forward", text), problems: problems);
             var nodeSettings = reloader.Current.Services.Node;
             var proxy = new DataPlane(log: log, bufferSize: nodeSettings.BufferSize, http2MemoryMegabytes: nodeSettings.Http2MemoryMegabytes);
             dataPlane = new TwoPlanes(proxy, forwarding);

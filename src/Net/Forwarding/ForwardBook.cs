@@ -22,6 +22,12 @@ internal sealed class ForwardBook
     /// <summary>These, and others that may still have connections.</summary>
     public IReadOnlyCollection<string> Frontends => _frontends.Keys;
 
+    /// <summary>The settings of <see cref="Frontends"/>.</summary>
+    public ImmutableArray<FrontendSettings> All => [.. _frontends.Values];
+
+    /// <summary>The machine's addresses at the last poll.</summary>
+    public IReadOnlySet<WireAddress> LocalAddresses { get; set; } = new HashSet<WireAddress>();
+
     public IReadOnlyDictionary<string, ServerPool> Pools => _pools;
 
     /// <summary>Every server that the backends of the frontends have had.</summary>
@@ -73,15 +79,28 @@ internal sealed class ForwardBook
     public (FrontendSettings? Frontend, string Server) Find(in TrackedConnection connection)
     {
         var any = WireAddress.From(connection.To.IsV4 ? IPAddress.Any : IPAddress.IPv6Any);
-        // A connection to the same port of another machine is none of ours.
         if (!_binds.TryGetValue((connection.Protocol, connection.To, connection.ToPort), out var frontend)
-            && !(connection.IsPassedOn && _binds.TryGetValue((connection.Protocol, any, connection.ToPort), out frontend)))
+            && !(_binds.TryGetValue((connection.Protocol, any, connection.ToPort), out frontend) && IsForAnyAddress(connection, frontend)))
         {
             return (null, "");
         }
 
         return (frontend, _servers.GetValueOrDefault((frontend.Backend, connection.Server, connection.ServerPort), ""));
     }
+
+    /// <summary>
+    /// True for a flow that Linux tracked before its frontend or its VIP was here. NAT sees only the first packet of a flow, so a client
+    /// that keeps sending from one port would never reach a server.
+    /// </summary>
+    public bool BypassesNat(in TrackedConnection connection) =>
+        connection is { MayBeginAnew: true, IsPassedOn: false } && LocalAddresses.Contains(connection.To)
+        && !LocalAddresses.Contains(connection.Client) && Find(connection) is ({ } frontend, "") && IsOpen(frontend.Name);
+
+    // A connection to the same port of another machine is not ours, even if another program translates it. One to a VIP that has moved
+    // away is recognized by its server.
+    private bool IsForAnyAddress(in TrackedConnection connection, FrontendSettings frontend) => LocalAddresses.Contains(connection.To)
+        ? connection.IsPassedOn || connection.MayBeginAnew
+        : connection.IsPassedOn && _servers.ContainsKey((frontend.Backend, connection.Server, connection.ServerPort));
 
     private void Renew()
     {

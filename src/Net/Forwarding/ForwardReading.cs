@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using HaActors.Net.Link;
 using HaActors.Net.Proxy;
 
 namespace HaActors.Net.Forwarding;
@@ -12,13 +11,16 @@ internal sealed record ForwardReading(long Sessions, ImmutableArray<FrontendCoun
 {
     public static readonly ForwardReading None = new(0, [], ImmutableDictionary<(string, string), ServerCounters>.Empty);
 
+    /// <param name="bypassing">Receives the flows that <see cref="ForwardBook.BypassesNat"/>, to save a second pass over the table.</param>
     /// <exception cref="Native.LinuxException">The kernel does not tell.</exception>
-    public static ForwardReading Of(ForwardBook book, ForwardCounts counts)
+    public static ForwardReading Of(ForwardBook book, ForwardCounts counts, List<(byte Family, byte[] Id)> bypassing)
     {
         var (frontends, servers, sum) = (new Dictionary<string, long>(), new Dictionary<(string, string), long>(), 0L);
-        var here = LocalAddresses.All();
+        var here = book.LocalAddresses;
         TrackedConnections.Visit((in TrackedConnection connection) =>
         {
+            if (book.BypassesNat(connection))
+                bypassing.Add((connection.Family, connection.Id));
             if (!connection.IsOpen || !here.Contains(connection.To) || book.Find(connection) is not ({ } frontend, var server))
                 return;
             frontends[frontend.Name] = frontends.GetValueOrDefault(frontend.Name) + 1;

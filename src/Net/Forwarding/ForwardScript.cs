@@ -104,10 +104,11 @@ internal sealed class ForwardScript
                 Rule("given", rule);
         }
 
-        Hook("in", "type nat hook prerouting priority -100");
+        // Before the NAT chains of Docker and others (-100): at equal priority, the chain that was loaded last would get a shared port.
+        Hook("in", "type nat hook prerouting priority -101");
         Rule("in", "fib daddr type local jump binds");
         // What this machine itself sends to its own addresses.
-        Hook("own", "type nat hook output priority -100");
+        Hook("own", "type nat hook output priority -101");
         Rule("own", "fib daddr type local jump given");
     }
 
@@ -115,8 +116,18 @@ internal sealed class ForwardScript
     private void WriteSources()
     {
         Hook("out", "type nat hook postrouting priority 100");
-        foreach (var (_, match) in _matches.Where(pair => PoolOf(pair.Frontend) is { Balancing.SourceClient: false }))
-            Rule("out", $"ct status dnat {match.Begun} masquerade");
+        foreach (var (frontend, match) in _matches)
+        {
+            if (PoolOf(frontend) is not { Balancing.SourceClient: false } pool)
+                continue;
+            // The port alone would also match connections that other programs translate, such as those to a Kubernetes service.
+            var servers = pool.Servers.Where(server => IsV4(server.Endpoint) == match.IsV4).Select(server => server.Endpoint.Address);
+            if (match.Address is not null)
+                Rule("out", $"ct status dnat {match.Begun} masquerade");
+            else if (string.Join(", ", servers.Distinct()) is { Length: > 0 } addresses)
+                Rule("out", $"ct status dnat {match.Begun} {match.Ip} daddr {{ {addresses} }} masquerade");
+        }
+
         foreach (var pool in _pools.Where(pool => pool.Balancing.SourceClient))
         {
             foreach (var server in pool.Servers.Concat(pool.BoundOnly))

@@ -1,10 +1,12 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net.Sockets;
+using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Link;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Proxy;
+using HaActors.Net.Status;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Forwarding;
@@ -30,7 +32,9 @@ public sealed class KernelForwarding : IDisposable
     private readonly ForwardCounts _counts = new();
     private readonly Action<string> _notice;
     private readonly Nft _nft;
-    private readonly KernelSwitch _forwarding;
+    private readonly PathCounters _paths = new();
+    private readonly ForwardingMonitor _monitor;
+    private readonly InterfaceForwarding _forwarding;
     private readonly KernelSwitch _liberal;
     private readonly KernelStates _states;
     private readonly Thread _thread;
@@ -40,15 +44,18 @@ public sealed class KernelForwarding : IDisposable
     private bool _isStale;
     private string? _said;
     private long _nextLook;                     // as Environment.TickCount64
+    private long _nextTend;
     private volatile ForwardReading _reading = ForwardReading.None;
 
     /// <param name="news">Hears what other programs take away.</param>
     /// <param name="notice">Takes one sentence for the operator; called on the thread.</param>
     /// <param name="ownsTables">False: as if nftables had no owners of tables.</param>
-    public KernelForwarding(SystemNews news, Action<string> notice, bool ownsTables = true)
+    /// <param name="problems">Receives the frontends that the machine blocks.</param>
+    public KernelForwarding(SystemNews news, Action<string> notice, bool ownsTables = true, NodeProblems? problems = null)
     {
+        _monitor = new ForwardingMonitor(problems ?? new NodeProblems(TimeProvider.System), notice);
         (_notice, _nft, _states) = (notice, new Nft(ownsTables), new KernelStates(news));
-        (_forwarding, _liberal) = (KernelSwitch.Forwarding(_nft), KernelSwitch.LiberalTracking(_nft));
+        (_forwarding, _liberal) = (new InterfaceForwarding(_nft), KernelSwitch.LiberalTracking(_nft));
         // Now, as it needs one of the lowest descriptors; and a former run may have left something.
         if (!_nft.Owns)
             _ = _nft.TryRun($"delete table inet {ForwardScript.Table}\n", out _);
@@ -144,7 +151,7 @@ public sealed class KernelForwarding : IDisposable
         {
             if (_work.TryTake(out var work, _script is null ? Timeout.InfiniteTimeSpan : KernelStates.Interval))
                 work();
-            else
+            if (_script is not null && Environment.TickCount64 >= _nextTend)
                 Tend();
             // Servers change together: one new table is enough for all that wait.
             if (!_isStale || _script is null || _work.Count > 0 || Apply() is not { } refusal)
@@ -195,8 +202,12 @@ public sealed class KernelForwarding : IDisposable
         _isStale = false;
         var script = new ForwardScript(_nft.Flags, _book.Open, _book.Pools);
         if (_script is not null)
+        {
             _counts.Read(_nft, _script);
-        var refusal = _script is null ? _forwarding.TurnOn() : null;
+            ReadPaths();
+        }
+
+        var refusal = _script is null ? _forwarding.Enable() : null;
         Guard();
         if ((refusal ?? Load(script)) is { } obstacle)
         {
@@ -233,8 +244,9 @@ public sealed class KernelForwarding : IDisposable
 
     private string? Load(ForwardScript script)
     {
-        if (!_nft.TryRun(script.ToString(), out var output))
+        if (!_nft.TryRun(script + PathCounters.Script(_book.All), out var output))
             return Nft.Line(output);
+        _paths.OnLoaded(_book.All);
         _counts.BeginAnew();
         return null;
     }
@@ -259,13 +271,19 @@ public sealed class KernelForwarding : IDisposable
         if (serving.SetEquals(_serving))
             return;
         _serving = serving;
+        _book.LocalAddresses = LocalAddresses.All();
         TrackedConnections.Forget(connection =>
             connection.MayBeginAnew && _book.Find(connection).Frontend is { } frontend && !serving.Contains((frontend.Backend, connection.Server, connection.ServerPort)));
     }
 
     private void Tend()
     {
+        _nextTend = Environment.TickCount64 + (long)KernelStates.Interval.TotalMilliseconds;
         _states.Check();
+        _forwarding.Refresh();
+        ReadPaths();
+        Guard();
+        _monitor.Update(_book.Open, _book.Pools, _paths.Totals);
         if (!_book.Open.IsEmpty || Environment.TickCount64 < _nextLook)
             return;
         Follow(Look);
@@ -279,7 +297,11 @@ public sealed class KernelForwarding : IDisposable
         var start = Environment.TickCount64;
         Volatile.Write(ref _nextLook, start + LookInterval);
         _counts.Read(_nft, _script!);
-        _reading = ForwardReading.Of(_book, _counts);
+        _book.LocalAddresses = LocalAddresses.All();
+        var bypassing = new List<(byte Family, byte[] Id)>();
+        _reading = ForwardReading.Of(_book, _counts, bypassing);
+        if (bypassing.Count > 0)
+            TrackedConnections.Forget(bypassing);
         var end = Environment.TickCount64;
         Volatile.Write(ref _nextLook, end + PauseAfter(end - start));
     }
@@ -287,8 +309,18 @@ public sealed class KernelForwarding : IDisposable
     /// <summary>How long after a look the next one begins, in ms. A busy machine may have made that look long.</summary>
     internal static long PauseAfter(long took) => Math.Clamp(took * ShareOfLooks, LookInterval, OldestReading);
 
+    private void ReadPaths()
+    {
+        _paths.Read(_nft);
+        if (_paths.HasOtherTraffic && _forwarding.Share())
+            _notice("IPv4 forwarding will stay on after this node stops, because other traffic uses it. Set net.ipv4.ip_forward = 1.");
+    }
+
     private void Undo()
     {
+        if (_script is not null)
+            ReadPaths();
+        _monitor.Clear();
         _ = _nft.TryRun($"delete table inet {ForwardScript.Table}\n", out _);
         _states.Forget(_forwarding.State.What);
         _states.Forget(_liberal.State.What);

@@ -10,9 +10,6 @@ namespace HaActors.Net.Forwarding;
 /// <param name="table">Of family inet. It has no owner, as it is to outlive this process.</param>
 internal sealed class KernelSwitch(Nft nft, string name, string table)
 {
-    /// <summary>Says that <see cref="Forwarding"/> was off.</summary>
-    public const string ForwardingTable = "haactors_forward_was_off";
-
     private readonly string _path = name.Replace('.', '/');
     private bool _isOurs;
 
@@ -21,9 +18,6 @@ internal sealed class KernelSwitch(Nft nft, string name, string table)
 
     /// <summary>Is looked after while it is needed, whoever turned it on.</summary>
     public KernelState State => new(name, () => SystemSettings.Read(_path) != 0 && (!_isOurs || nft.Has("inet", table)), TurnOn);
-
-    /// <summary>Without it nothing of IPv4 is passed on.</summary>
-    public static KernelSwitch Forwarding(Nft nft) => new(nft, "net.ipv4.ip_forward", ForwardingTable);
 
     /// <summary>
     /// Without it Linux translates no packet that acknowledges bytes which went through another node, and the connection is reset. The setting is there once a
@@ -59,15 +53,7 @@ internal sealed class KernelSwitch(Nft nft, string name, string table)
         if (!_isOurs && !nft.Has("inet", table))
             return;
         _isOurs = false;
-        try
-        {
-            SystemSettings.Write(_path, 0);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // It may be read only in a container, which ends with it.
-        }
-
+        SystemSettings.Revert(_path, written: 1, original: 0);
         _ = nft.TryRun($"delete table inet {table}\n", out _);
     }
 }

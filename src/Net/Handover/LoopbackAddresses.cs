@@ -43,7 +43,9 @@ internal sealed class LoopbackAddresses : IDisposable
 
         _foreign.Remove(address);
         _until[address] = Stopwatch.GetTimestamp() + (long)(lifetime.TotalSeconds * Stopwatch.Frequency);
-        return errno == Errno.Exists ? Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace, address, seconds) : errno;
+        return errno == Errno.Exists
+            ? Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace, address, seconds)
+            : errno;
     }
 
     /// <summary>Removes an address unless it is the operator's. A missing address is not a failure.</summary>

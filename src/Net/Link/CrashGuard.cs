@@ -55,6 +55,8 @@ public sealed class CrashGuard : IDisposable
                 nft:*) nft delete table netdev "${item#nft:}" ;;
                 inet:* | arp:*) nft delete table "${item%%:*}" "${item#*:}" ;;
                 sys:*) item=${item#sys:}; echo "${item#*=}" >"/proc/sys/${item%%=*}" ;;
+                forwarding:*)
+                    [ "$(cat /proc/sys/net/ipv4/ip_forward)" = 0 ] && echo 0 >"/proc/sys/net/ipv4/conf/${item#*:}/forwarding" ;;
             esac
         done
         """;
@@ -104,7 +106,10 @@ public sealed class CrashGuard : IDisposable
     public static string AddressItem(IpPrefix address, string interfaceName) =>
         $"{(address.Address.AddressFamily == AddressFamily.InterNetwork ? address with { Length = 32 } : address)}@{interfaceName}";
 
-    /// <summary>Replaces what is to be undone: "ADDRESS/LENGTH@INTERFACE", "link:NUMBER", "nft:TABLE", "inet:TABLE", "arp:TABLE" or "sys:PATH=VALUE" each, without spaces.</summary>
+    /// <summary>
+    /// Replaces what is to be undone. Each item has no spaces and is "ADDRESS/LENGTH@INTERFACE", "link:NUMBER", "nft:TABLE", "inet:TABLE",
+    /// "arp:TABLE", "sys:PATH=VALUE" or "forwarding:INTERFACE". The last is skipped if another program has turned ip_forward on.
+    /// </summary>
     public void Watch(IEnumerable<string> items)
     {
         var wanted = items.ToHashSet();

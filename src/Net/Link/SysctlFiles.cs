@@ -3,7 +3,7 @@ using System.IO.Enumeration;
 
 namespace HaActors.Net.Link;
 
-/// <summary>The values that the machine's configuration gives to kernel settings, as <c>sysctl --system</c> reads them (sysctl.d(5)).</summary>
+/// <summary>The configured values of kernel settings, as <c>sysctl --system</c> reads them (sysctl.d(5)).</summary>
 /// <param name="root">The root of the file system.</param>
 internal sealed class SysctlFiles(string root = "/")
 {

@@ -165,5 +165,6 @@ public sealed class RelatedTrafficTests
         stream.ReadExactly(new byte[BulkSize]);
     }
 
-    private static void Run(string host, params string[] command) => Shell.Run("ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]);
+    private static void Run(string host, params string[] command) =>
+        Shell.Run("ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]);
 }

@@ -144,7 +144,7 @@ public sealed class KernelModeTests
 
     private static string? Ask(string host) => ConnectProbe.Fetch(host, Address, Port, LabFixture.AnswerLimit)?.Split(':')[0];
 
-    private static string State() => $"{LabNetwork.State(Node)}\n{Programs.RunIn(Node, "sysctl", "net.ipv4.ip_forward").Output}";
+    private static string State() => $"{LabNetwork.State(Node)}\n{Programs.RunIn(Node, "sysctl", "net.ipv4.ip_forward", "net.ipv4.conf.eth0.forwarding").Output}";
 
     private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, Patience, what);
 }

@@ -14,6 +14,7 @@ namespace HaActors.Net.Tests.Forwarding;
 public sealed class KernelForwardingTests
 {
     private const string IpForward = "net/ipv4/ip_forward";
+    private const string Forwarding = "net/ipv4/conf/eth0/forwarding";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [SkippableTheory]
@@ -29,17 +30,17 @@ public sealed class KernelForwardingTests
             forwarding.Replace(new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
             forwarding.Open(Frontend("10.0.0.1:80"));
             Assert.Contains("dnat ip to 10.0.0.5:80", Rules(nft), StringComparison.Ordinal);
-            Assert.Equal(1, SystemSettings.Read(IpForward));
+            Assert.Equal(1, SystemSettings.Read(Forwarding));
 
             Assert.True(nft.TryRun("flush ruleset", out _));
-            SystemSettings.Write(IpForward, 0);
-            Assert.True(SpinWait.SpinUntil(() => Rules(nft).Contains("dnat ip to 10.0.0.5:80", StringComparison.Ordinal) && SystemSettings.Read(IpForward) == 1, Patience));
+            SystemSettings.Write(Forwarding, 0);
+            Assert.True(SpinWait.SpinUntil(() => Rules(nft).Contains("dnat ip to 10.0.0.5:80", StringComparison.Ordinal) && SystemSettings.Read(Forwarding) == 1, Patience));
             // Nobody can flush tables that are owned; the others come back before it is told.
             Assert.True(ownsTables || SpinWait.SpinUntil(HasLostTable, Patience));
             Assert.Equal(!ownsTables, HasLostTable());
         }
 
-        Assert.Equal(0, SystemSettings.Read(IpForward));
+        Assert.Equal(0, SystemSettings.Read(Forwarding));
         Assert.True(nft.TryRun("list tables", out var tables));
         Assert.Equal("", tables);
 
@@ -80,7 +81,7 @@ public sealed class KernelForwardingTests
         var refusal = Assert.Throws<ListenException>(() => forwarding.Open(Frontend("[2001:db8::1]:80")));
 
         Assert.Contains("net.ipv6.conf.all.forwarding is 0", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(0, SystemSettings.Read(IpForward));
+        Assert.Equal(0, SystemSettings.Read(Forwarding));
         Assert.True(nft.TryRun("list tables", out var tables));
         Assert.Equal("", tables);
     });
@@ -108,14 +109,69 @@ public sealed class KernelForwardingTests
     [SkippableFact]
     public Task Next_run_undoes_what_one_without_a_guard_has_left() => Run(nft =>
     {
-        Assert.True(nft.TryRun($"add table inet {KernelSwitch.ForwardingTable}\nadd table inet {ForwardScript.Table}", out _));
-        SystemSettings.Write(IpForward, 1);
+        Assert.True(nft.TryRun($"add table inet {ForwardScript.Table}", out _));
+        using (var crashed = new Nft())
+            Assert.Null(new InterfaceForwarding(crashed).Enable());
+        Assert.Equal(1, SystemSettings.Read(Forwarding));
 
         new KernelForwarding(new SystemNews(), _ => { }, ownsTables: false).Dispose();
 
-        Assert.Equal(0, SystemSettings.Read(IpForward));
+        Assert.Equal(0, SystemSettings.Read(Forwarding));
         Assert.True(nft.TryRun("list tables", out var tables));
         Assert.Equal("", tables);
+    });
+
+    /// <summary>Docker and libvirt turn forwarding on only if they find it off.</summary>
+    [SkippableFact]
+    public Task Stop_keeps_forwarding_that_another_program_turned_on_later() => Run(nft =>
+    {
+        using (var forwarding = new KernelForwarding(new SystemNews(), _ => { }))
+        {
+            forwarding.Open(Frontend("10.0.0.1:80"));
+            Assert.Equal(0, SystemSettings.Read(IpForward));
+            SystemSettings.Write(IpForward, 1);
+        }
+
+        Assert.Equal((1, 1), (SystemSettings.Read(IpForward), SystemSettings.Read(Forwarding)));
+        Assert.True(nft.TryRun("list tables", out var tables));
+        Assert.Equal("", tables);
+    });
+
+    [SkippableFact]
+    public Task Stop_reverts_only_the_interfaces_that_the_node_enabled() => Run(_ =>
+    {
+        const string later = "net/ipv4/conf/eth2/forwarding";
+        var news = new SystemNews();
+        var losses = new ConcurrentQueue<SystemNews.Loss>();
+        news.Lost += losses.Enqueue;
+        SystemSettings.Write(Forwarding, 1);
+        using (var forwarding = new KernelForwarding(news, _ => { }))
+        {
+            forwarding.Open(Frontend("10.0.0.1:80"));
+            OwnNetwork.Ip("link add eth2 type veth peer name eth3");
+            Assert.True(SpinWait.SpinUntil(() => SystemSettings.Read(later) == 1, Patience));
+        }
+
+        Assert.Equal((1, 0), (SystemSettings.Read(Forwarding), SystemSettings.Read(later)));
+        Assert.Empty(losses);
+    });
+
+    [SkippableTheory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public Task Crash_guard_keeps_forwarding_that_another_program_turned_on_later(int global) => Run(_ =>
+    {
+        using var nft = new Nft();
+        var forwarding = new InterfaceForwarding(nft);
+        Assert.Null(forwarding.Enable());
+        var guard = CrashGuard.TryStart(out var missing);
+        Skip.If(guard is null, missing);
+        guard.Watch(forwarding.GuardItems);
+        SystemSettings.Write(IpForward, global);
+
+        guard.Abandon();
+
+        Assert.Equal(global, SystemSettings.Read(Forwarding));
     });
 
     private static Task Run(Action<NftLibrary> test) => OwnNetwork.Run(() =>

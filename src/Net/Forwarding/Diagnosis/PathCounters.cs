@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using System.Text.RegularExpressions;
+using HaActors.Net.Link;
+using HaActors.Net.Model;
+
+namespace HaActors.Net.Forwarding.Diagnosis;
+
+/// <summary>How far the first packets of a frontend's connections have come, as totals.</summary>
+/// <param name="Untracked">Exempted from connection tracking, and therefore from NAT.</param>
+/// <param name="Translated">Given a server's address.</param>
+/// <param name="Routed">Arrived at the forward or input hook.</param>
+/// <param name="Passed">Accepted by every chain of that hook.</param>
+internal readonly record struct PathTotals(long Untracked, long Translated, long Routed, long Passed)
+{
+    public static PathTotals operator +(PathTotals a, PathTotals b) =>
+        new(a.Untracked + b.Untracked, a.Translated + b.Translated, a.Routed + b.Routed, a.Passed + b.Passed);
+
+    public static PathTotals operator -(PathTotals a, PathTotals b) =>
+        new(a.Untracked - b.Untracked, a.Translated - b.Translated, a.Routed - b.Routed, a.Passed - b.Passed);
+}
+
+/// <summary>
+/// Counts new connections before routing, before the machine's packet filter and after it. The differences show where connections are
+/// lost, whichever program has set the filter up. Packets of established connections leave each chain at its first rule. One thread.
+/// </summary>
+internal sealed partial class PathCounters
+{
+    private const string Table = $"inet {ForwardScript.Table}";
+
+    private ImmutableArray<string> _frontends = [];
+    private ImmutableDictionary<string, PathTotals> _beforeLoad = ImmutableDictionary<string, PathTotals>.Empty;
+
+    /// <summary>By frontend, across replacements of the table.</summary>
+    public ImmutableDictionary<string, PathTotals> Totals { get; private set; } = ImmutableDictionary<string, PathTotals>.Empty;
+
+    /// <summary>True if the last reading shows IPv4 connections between two interfaces that belong to no frontend.</summary>
+    public bool HasOtherTraffic { get; private set; }
+
+    /// <summary>The rules, to be run in one transaction with the <see cref="ForwardScript"/>.</summary>
+    /// <param name="frontends">Including closed ones that may still have connections.</param>
+    public static string Script(ImmutableArray<FrontendSettings> frontends)
+    {
+        var text = new StringBuilder($"add counter {Table} other\n");
+        var matches = frontends.Index().SelectMany(entry => ForwardMatch.Of(entry.Item).Select(match => (entry.Index, Match: match)))
+            .OrderBy(entry => entry.Match.Address is null).ToArray();
+        foreach (var stage in (string[])["untracked", "translated", "routed", "passed"])
+        {
+            text.Append($"add chain {Table} {stage}\n");
+            for (var i = 0; i < frontends.Length; i++)
+                text.Append($"add counter {Table} {stage}{i}\n");
+            foreach (var (index, match) in matches)
+            {
+                var condition = stage == "untracked" ? $"{match.Arriving} fib daddr type local" : $"ct status dnat {match.Begun}";
+                text.Append($"add rule {Table} {stage} {condition} counter name {stage}{index} accept\n");
+            }
+        }
+
+        // NAT runs at priority -100. Other programs' filter chains lie between the two extremes.
+        Hook("prerouting", -99, "translated");
+        text.Append($"add rule {Table} translated_prerouting ct state untracked jump untracked\n");
+        foreach (var hook in (string[])["forward", "input"])
+        {
+            Hook(hook, -2_000_000_000, "routed");
+            Hook(hook, 2_000_000_000, "passed");
+        }
+
+        // Packets that leave where they came in are strays, such as those for a VIP that has just moved.
+        text.Append($"add rule {Table} passed_forward ct state new meta nfproto ipv4 fib daddr . iif oif missing counter name other\n");
+        return text.ToString();
+
+        void Hook(string hook, int priority, string stage) => text.Append(CultureInfo.InvariantCulture, $$"""
+            add chain {{Table}} {{stage}}_{{hook}} { type filter hook {{hook}} priority {{priority}}; policy accept; }
+            add rule {{Table}} {{stage}}_{{hook}} ct state established accept
+            add rule {{Table}} {{stage}}_{{hook}} iif lo accept
+            add rule {{Table}} {{stage}}_{{hook}} ct state new jump {{stage}}
+
+            """);
+    }
+
+    /// <summary>Call after a new table, whose counters start at zero, has been loaded with the script for these frontends.</summary>
+    public void OnLoaded(ImmutableArray<FrontendSettings> frontends) =>
+        (_frontends, _beforeLoad, HasOtherTraffic) = ([.. frontends.Select(frontend => frontend.Name)], Totals, false);
+
+    public void Read(Nft nft)
+    {
+        if (!nft.TryRun($"list counters table {Table}", out var listing) || Counter().Matches(listing) is not { Count: > 0 } counters)
+            return;
+        var packets = counters.ToDictionary(
+            counter => counter.Groups[1].Value, counter => long.Parse(counter.Groups[2].Value, CultureInfo.InvariantCulture));
+        HasOtherTraffic = Of("other") > 0;
+        Totals = _frontends.Index().ToImmutableDictionary(
+            entry => entry.Item,
+            entry => _beforeLoad.GetValueOrDefault(entry.Item) + new PathTotals(
+                Of($"untracked{entry.Index}"), Of($"translated{entry.Index}"), Of($"routed{entry.Index}"), Of($"passed{entry.Index}")));
+
+        long Of(string counter) => packets.GetValueOrDefault(counter);
+    }
+
+    [GeneratedRegex(@"counter (\w+) \{\s+packets (\d+)")]
+    private static partial Regex Counter();
+}

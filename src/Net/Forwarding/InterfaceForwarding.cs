@@ -1,0 +1,117 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using HaActors.Net.Link;
+
+namespace HaActors.Net.Forwarding;
+
+/// <summary>
+/// Enables IPv4 forwarding interface by interface and leaves <c>net.ipv4.ip_forward</c> to other programs. Docker, libvirt or the operator
+/// therefore still find it off and turn it on themselves, which shows that forwarding must outlast this process. The changed interfaces
+/// are recorded as chain names in an empty table, so that the next run can revert them after a crash. One thread.
+/// </summary>
+internal sealed partial class InterfaceForwarding(Nft nft)
+{
+    /// <summary>Of family inet. It has no owner, because it must outlive this process.</summary>
+    public const string Table = "haactors_forwarding_was_off";
+
+    // Left by a crash of a release that turned ip_forward on. Other programs may depend on that by now.
+    private const string ObsoleteTable = "haactors_forward_was_off";
+
+    private readonly HashSet<string> _changed = [];
+    private HashSet<string> _known = [];
+    private bool _isShared;
+
+    /// <summary>What a crash guard must revert.</summary>
+    public IEnumerable<string> GuardItems => _changed.Count == 0 ? [] : [$"inet:{Table}", .. _changed.Select(name => $"forwarding:{name}")];
+
+    public KernelState State => new(
+        "IPv4 forwarding",
+        () => IsOnGlobally || (_known.All(IsOn) && (_changed.Count == 0 || nft.Has("inet", Table))),
+        Enable);
+
+    private static bool IsOnGlobally => SystemSettings.Read("net/ipv4/ip_forward") != 0;
+
+    /// <summary>Enables forwarding on every interface, unless it is on for the whole machine.</summary>
+    /// <returns>Null, or why that is not possible.</returns>
+    public string? Enable() => Update(onlyNew: false);
+
+    /// <summary>Enables forwarding on interfaces that have appeared, and notices when another program has turned it on globally.</summary>
+    public void Refresh() => _ = Update(onlyNew: true);
+
+    /// <summary>Leaves forwarding on from now on, because traffic of other programs depends on it.</summary>
+    /// <returns>True if it would have been turned off otherwise.</returns>
+    public bool Share()
+    {
+        var wasOurs = _changed.Count > 0;
+        _isShared = true;
+        if (wasOurs)
+            ClearRecord();
+        return wasOurs;
+    }
+
+    /// <summary>Reverts what this or a crashed run has enabled, unless forwarding has been turned on globally since.</summary>
+    public void Restore()
+    {
+        _ = nft.TryRun($"delete table inet {ObsoleteTable}\n", out _);
+        if (nft.TryRun($"list table inet {Table}", out var listing))
+            _changed.UnionWith(Chain().Matches(listing).Select(chain => Decode(chain.Groups[1].Value)));
+        (_known, _isShared) = ([], false);
+        try
+        {
+            foreach (var name in _changed.Count == 0 || IsOnGlobally ? [] : _changed)
+                SystemSettings.Revert(PathOf(name), written: 1, original: 0);
+            ClearRecord();
+        }
+        catch (IOException)
+        {
+            // No descriptor is free. The record stays for the next run.
+        }
+    }
+
+    private string? Update(bool onlyNew)
+    {
+        try
+        {
+            var present = Directory.EnumerateDirectories("/proc/sys/net/ipv4/conf").Select(folder => Path.GetFileName(folder))
+                .Except(["all", "default", "lo"]).ToHashSet();
+            string[] off = IsOnGlobally ? [] : [.. present.Where(name => !(onlyNew && _known.Contains(name)) && !IsOn(name))];
+            _known = present;
+            if (_changed.Count > 0 && IsOnGlobally)
+                ClearRecord();
+            _changed.IntersectWith(present);
+            _changed.UnionWith(_isShared ? [] : off);
+            if (_changed.Count > 0 && (off.Length > 0 || !onlyNew) && Record() is { } refusal)
+                return refusal;
+            foreach (var name in off)
+                SystemSettings.Write(PathOf(name), 1);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"IPv4 forwarding cannot be enabled: {e.Message} Set net.ipv4.ip_forward = 1.";
+        }
+    }
+
+    private string? Record()
+    {
+        var chains = _changed.Select(name => $"add chain inet {Table} if_{Convert.ToHexString(Encoding.UTF8.GetBytes(name))}\n");
+        var script = $"add table inet {Table}\ndelete table inet {Table}\nadd table inet {Table}\n{string.Concat(chains)}";
+        return nft.TryRun(script, out var output) ? null : Nft.Line(output);
+    }
+
+    private void ClearRecord()
+    {
+        _changed.Clear();
+        _ = nft.TryRun($"delete table inet {Table}\n", out _);
+    }
+
+    // An interface that has gone needs nothing.
+    private static bool IsOn(string name) => !SystemSettings.Has(PathOf(name)) || SystemSettings.Read(PathOf(name)) != 0;
+
+    private static string Decode(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));
+
+    private static string PathOf(string name) => $"net/ipv4/conf/{name}/forwarding";
+
+    [GeneratedRegex(@"chain if_((?:[0-9A-F]{2})+)\b")]
+    private static partial Regex Chain();
+}

@@ -1,0 +1,36 @@
+using HaActors.Net.Forwarding.Diagnosis;
+
+namespace HaActors.Net.Tests.Forwarding.Diagnosis;
+
+public sealed class PathHealthTests
+{
+    private readonly PathHealth _health = new();
+
+    [Fact]
+    public void Losses_count_only_after_a_minute_without_a_connection_and_expire()
+    {
+        Assert.Null(Update(0, translated: 1, passed: 1));
+        Assert.Null(Update(30, translated: 50, passed: 1));
+        Assert.NotNull(Update(61, translated: 50, passed: 1));
+        Assert.Null(Update(331, translated: 50, passed: 1));
+    }
+
+    [Fact]
+    public void Finding_holds_until_most_connections_since_then_pass()
+    {
+        Assert.Null(Update(0, translated: 1000, passed: 1000));
+        Assert.Equal("cause", Update(1, translated: 1000, passed: 1000, "cause"));
+        Assert.Equal("cause", Update(2, translated: 1010, passed: 1005, "cause"));
+        Assert.Null(Update(3, translated: 1100, passed: 1095, "cause"));
+    }
+
+    [Fact]
+    public void Fixed_finding_clears_the_problem_without_a_client()
+    {
+        Assert.Equal("cause", Update(0, translated: 10, passed: 0, "cause"));
+        Assert.Null(Update(1, translated: 10, passed: 0));
+    }
+
+    private string? Update(int seconds, long translated, long passed, string? finding = null) =>
+        _health.Update(new PathTotals(0, translated, translated, passed), finding, TimeSpan.FromSeconds(seconds));
+}
