@@ -24,7 +24,7 @@ internal sealed class EventRateLimiter
     private readonly HashSet<Bucket> _holding = [];
     private TimeSpan _nextCleanup;
 
-    /// <summary>True while events are held back. The caller then calls <see cref="Filter"/> periodically, with or without new events.</summary>
+    /// <summary>True while events are held back. The caller then calls <see cref="Filter"/> periodically.</summary>
     public bool IsHolding => _holding.Count > 0;
 
     /// <summary>Returns the events to record now: the summaries that are due, and the new events that are within their limits.</summary>
@@ -100,6 +100,6 @@ internal sealed class EventRateLimiter
         public TimeSpan Delay { get; set; } = FirstDelay;
 
         public void TakeToken(TimeSpan now) =>
-            FullAt = TimeSpan.FromTicks(Math.Min(Math.Max(FullAt.Ticks, now.Ticks) + RefillInterval.Ticks, (now + (Burst * RefillInterval)).Ticks));
+            FullAt = now + TimeSpan.FromTicks(Math.Clamp((FullAt - now).Ticks, 0, (Burst - 1) * RefillInterval.Ticks)) + RefillInterval;
     }
 }

@@ -184,6 +184,17 @@ public sealed class EventLogTests : ActorTest
         Assert.Equal(101, Assert.Single(buffer.Newest(10, 0, _ => true)).Sequence);
     }
 
+    [Fact]
+    public void Many_subjects_of_one_kind_do_not_flush_other_kinds()
+    {
+        var buffer = new EventBuffer(5);
+        buffer.Add(Event(1), long.MaxValue);
+        for (var i = 2; i <= 20; i++)
+            buffer.Add(Event(i) with { Kind = "server", Subject = $"app/s{i}" }, long.MaxValue);
+
+        Assert.Equal([1, 17, 18, 19, 20], buffer.Newest(10, 0, _ => true).Select(happened => happened.Sequence));
+    }
+
     private static EventMessages.NodeEvent Event(int number) => new("h1", 1, number, number, "vip", "web", "", -1);
 
     private static VipMessages.VipStateChanged Vip(VipState state, string cause) => new("web", state, 100, DateTimeOffset.UnixEpoch, cause);
