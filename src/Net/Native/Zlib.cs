@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// One stream of zlib's deflate with the frame of gzip (zlib.h), used for one body after another. Its memory, some 256 kB, is outside the garbage
+/// One raw deflate stream of zlib (zlib.h), used for one body after another. Its memory, some 256 kB, is outside the garbage
 /// collector's heap. Used by one thread.
 /// </summary>
 internal sealed unsafe partial class Zlib : IDisposable
@@ -12,7 +12,7 @@ internal sealed unsafe partial class Zlib : IDisposable
     private const string Library = "libz.so.1";
     private const string Version = "1";         // ZLIB_VERSION: the first digit must be the library's
     private const int Deflated = 8;             // Z_DEFLATED
-    private const int GzipWindow = 15 + 16;     // 32 kB, and 16 for the frame of gzip
+    private const int RawWindow = -15;          // 32 kB; negative: no header or trailer
     private const int MemoryLevel = 8;
     private const int SyncFlush = 2;            // Z_SYNC_FLUSH
     private const int Finish = 4;               // Z_FINISH
@@ -26,12 +26,15 @@ internal sealed unsafe partial class Zlib : IDisposable
     public Zlib(int level)
     {
         _stream = (Stream*)NativeMemory.AllocZeroed((nuint)sizeof(Stream));
-        if (deflateInit2_(_stream, level, Deflated, GzipWindow, MemoryLevel, strategy: 0, Version, sizeof(Stream)) == 0)
+        if (deflateInit2_(_stream, level, Deflated, RawWindow, MemoryLevel, strategy: 0, Version, sizeof(Stream)) == 0)
             return;
         NativeMemory.Free(_stream);
         _stream = null;
         throw new OutOfMemoryException("deflateInit2");
     }
+
+    /// <summary>Continues the CRC-32 of gzip, which starts at 0.</summary>
+    public static uint Crc32(uint crc, byte* bytes, int count) => count == 0 ? crc : (uint)crc32(crc, bytes, (uint)count);
 
     /// <summary>Forgets the body before.</summary>
     public void Reset() => _ = deflateReset(_stream);
@@ -73,6 +76,9 @@ internal sealed unsafe partial class Zlib : IDisposable
 
     [LibraryImport(Library)]
     private static partial int deflateEnd(Stream* stream);
+
+    [LibraryImport(Library)]
+    private static partial nuint crc32(nuint crc, byte* bytes, uint count);
 
     // struct z_stream_s.
     [StructLayout(LayoutKind.Sequential)]

@@ -135,7 +135,7 @@ internal sealed unsafe class Pump
     /// <param name="isEnd">Nothing is behind them, though the source has not said so.</param>
     public void Deliver(byte* bytes, int count, bool isEnd = false)
     {
-        Encoder?.Encode(ref bytes, ref count, isEnd: _allRead);
+        Encoder?.Encode(ref bytes, ref count, _allRead, _allRead && _kind == BodyKind.Chunked ? _chunked!.Trailers : "\r\n"u8);
         var sent = _sink!.Writable ? _sink.Send(bytes, count, IsLast && (isEnd || _allRead)) : 0;
         if (sent < 0)
         {

@@ -1,6 +1,6 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Buffers.Text;
-using System.IO.Compression;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using HaActors.Net.Model;
@@ -9,16 +9,11 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// Compresses the body of an answer as it passes, and cuts it into chunks (RFC 9112 section 7.1). Each part can be read at once by the client, so that
-/// nothing waits here. Serves one answer after another; used by the loop's thread.
+/// Compresses a response body as it passes and frames it as chunks (RFC 9112 section 7.1). Every part is flushed, so the client can read it
+/// immediately. The compression state is in <see cref="SharedCompressors"/>. Reused for one response after another, on the loop's thread.
 /// </summary>
-internal sealed unsafe class BodyEncoder(EventLoop loop, ContentCoding coding)
+internal sealed unsafe class BodyEncoder(EventLoop loop)
 {
-    // As HAProxy's tune.comp.maxlevel: the processor is the proxy's, and higher levels gain little.
-    private const int GzipLevel = 1;
-    private const int BrotliQuality = 1;
-    private const int BrotliWindow = 18;
-
     // Four digits and CRLF before a chunk; CRLF and the last chunk behind it.
     private const int ChunkHead = 6;
     private const int ChunkTail = 2 + 5;
@@ -26,28 +21,24 @@ internal sealed unsafe class BodyEncoder(EventLoop loop, ContentCoding coding)
     /// <summary>What a part of a body may grow by: the frames of both codings, and that of a chunk.</summary>
     public const int Growth = 128;
 
-    private readonly Zlib? _gzip = coding == ContentCoding.Gzip ? new Zlib(GzipLevel) : null;
-    private BrotliEncoder _brotli;
+    private ContentCoding _coding;
     private int _headLength;
+    private bool _isFirst;
+    private uint _crc;
+    private uint _size;
 
-    public ContentCoding Coding => coding;
+    /// <summary>RFC 1952 section 2.3: deflate, no flags, no time, fastest algorithm, Unix.</summary>
+    private static ReadOnlySpan<byte> GzipHeader => [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 3];
 
     /// <summary>Begins a body.</summary>
     /// <param name="headLength">Bytes of the answer's head, which are at the beginning of <see cref="LoopMemory.HeadRoom"/> and leave with the first part.</param>
-    public void Begin(int headLength)
-    {
-        _headLength = headLength;
-        if (_gzip is not null)
-            _gzip.Reset();
-        else
-            // It cannot be used twice; its handle is what an answer by brotli costs the garbage collector.
-            _brotli = new BrotliEncoder(BrotliQuality, BrotliWindow);
-    }
+    public void Begin(ContentCoding coding, int headLength) => (_coding, _headLength, _isFirst, _crc, _size) = (coding, headLength, true, 0, 0);
 
     /// <summary>Encodes a part of the body.</summary>
     /// <param name="bytes">The part, then what the client gets, which is good until somebody writes a head.</param>
     /// <param name="isEnd">There is none behind it.</param>
-    public void Encode(ref byte* bytes, ref int count, bool isEnd)
+    /// <param name="trailers">With <paramref name="isEnd"/>: the trailer fields and the empty line after them.</param>
+    public void Encode(ref byte* bytes, ref int count, bool isEnd, ReadOnlySpan<byte> trailers)
     {
         var room = loop.Memory.HeadRoom;
         var end = _headLength;
@@ -55,7 +46,10 @@ internal sealed unsafe class BodyEncoder(EventLoop loop, ContentCoding coding)
         if (count > 0 || isEnd)
         {
             var content = room[(end + ChunkHead)..^ChunkTail];
-            var length = _gzip?.Write(bytes, count, content, isEnd) ?? WriteBrotli(new ReadOnlySpan<byte>(bytes, count), content, isEnd);
+            var length = _coding == ContentCoding.Gzip
+                ? WriteGzip(bytes, count, content, isEnd)
+                : loop.Messages.Compressors.Brotli(new ReadOnlySpan<byte>(bytes, count), content, _isFirst, isEnd);
+            _isFirst = false;
             if (length > 0)
             {
                 Utf8Formatter.TryFormat(length, room[end..], out _, new StandardFormat('x', ChunkHead - 2));
@@ -68,8 +62,9 @@ internal sealed unsafe class BodyEncoder(EventLoop loop, ContentCoding coding)
 
         if (isEnd)
         {
-            "0\r\n\r\n"u8.CopyTo(room[end..]);
-            end += 5;
+            "0\r\n"u8.CopyTo(room[end..]);
+            trailers.CopyTo(room[(end + 3)..]);
+            end += 3 + trailers.Length;
         }
 
         bytes = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(room));
@@ -77,21 +72,19 @@ internal sealed unsafe class BodyEncoder(EventLoop loop, ContentCoding coding)
     }
 
     /// <summary>The answer is over, whole or not.</summary>
-    public void End()
-    {
-        if (_gzip is null)
-            _brotli.Dispose();
-        loop.Messages.Return(this);
-    }
+    public void End() => loop.Messages.Return(this);
 
-    public void Dispose() => _gzip?.Dispose();
-
-    private int WriteBrotli(ReadOnlySpan<byte> bytes, Span<byte> into, bool isEnd)
+    private int WriteGzip(byte* bytes, int count, Span<byte> into, bool isEnd)
     {
-        _brotli.Compress(bytes, into, out _, out var written, isEnd);
-        if (isEnd)
-            return written;
-        _brotli.Flush(into[written..], out var rest);
-        return written + rest;
+        var header = _isFirst ? GzipHeader : default;
+        header.CopyTo(into);
+        var length = header.Length + loop.Messages.Compressors.Deflate(this, bytes, count, into[header.Length..], _isFirst, isEnd);
+        _crc = Zlib.Crc32(_crc, bytes, count);
+        _size += (uint)count;
+        if (!isEnd)
+            return length;
+        BinaryPrimitives.WriteUInt32LittleEndian(into[length..], _crc);
+        BinaryPrimitives.WriteUInt32LittleEndian(into[(length + sizeof(uint))..], _size);
+        return length + (2 * sizeof(uint));
     }
 }

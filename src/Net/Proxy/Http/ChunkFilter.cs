@@ -220,6 +220,9 @@ internal sealed class ChunkedBody
 
     public ChunkFilter Filter;
 
+    /// <summary>The trailer fields with the empty line after them, once the body is over.</summary>
+    public ReadOnlySpan<byte> Trailers => _trailers.Kept;
+
     /// <param name="decodes">As <see cref="ChunkFilter"/>.</param>
     public void Begin(bool decodes) => Filter = new ChunkFilter(decodes, _trailers);
 }

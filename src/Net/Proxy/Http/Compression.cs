@@ -63,7 +63,8 @@ internal sealed class Compression
             if (!MessageHead.IsNamed(bytes, field, "content-type"u8))
                 continue;
             hasType = true;
-            if (Begins(value, "multipart"u8) || !IsOfTypes(value))
+            // gRPC compresses per message. Its clients send Accept-Encoding, but do not decode a Content-Encoding.
+            if (Begins(value, "multipart"u8) || Begins(value, "application/grpc"u8) || !IsOfTypes(value))
                 return false;
         }
 

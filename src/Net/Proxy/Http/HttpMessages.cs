@@ -8,13 +8,10 @@ namespace HaActors.Net.Proxy.Http;
 internal sealed class HttpMessages(int longestHead) : IDisposable
 {
     private const int KeptNotes = 256;
-
-    // Each holds 256 kB.
-    private const int KeptEncoders = 16;
+    private const int KeptEncoders = 256;
 
     private readonly Stack<RequestNote> _notes = new(KeptNotes);
-    private readonly Stack<BodyEncoder> _gzip = new(KeptEncoders);
-    private readonly Stack<BodyEncoder> _brotli = new(KeptEncoders);
+    private readonly Stack<BodyEncoder> _encoders = new(KeptEncoders);
 
     public RequestHead Request { get; } = new(longestHead);
 
@@ -24,6 +21,8 @@ internal sealed class HttpMessages(int longestHead) : IDisposable
     public MessageChanges Changes { get; } = new(longestHead);
 
     public DateLine Date { get; } = new();
+
+    public SharedCompressors Compressors { get; } = new();
 
     /// <summary>For a request that will be logged.</summary>
     public RequestNote RentNote() => _notes.TryPop(out var note) ? note : new RequestNote();
@@ -38,25 +37,17 @@ internal sealed class HttpMessages(int longestHead) : IDisposable
     /// <param name="headLength">As <see cref="BodyEncoder.Begin"/>.</param>
     public BodyEncoder RentEncoder(EventLoop loop, ContentCoding coding, int headLength)
     {
-        var encoder = Encoders(coding).TryPop(out var known) ? known : new BodyEncoder(loop, coding);
-        encoder.Begin(headLength);
+        var encoder = _encoders.TryPop(out var known) ? known : new BodyEncoder(loop);
+        encoder.Begin(coding, headLength);
         return encoder;
     }
 
     public void Return(BodyEncoder encoder)
     {
-        if (Encoders(encoder.Coding) is { Count: < KeptEncoders } free)
-            free.Push(encoder);
-        else
-            encoder.Dispose();
+        if (_encoders.Count < KeptEncoders)
+            _encoders.Push(encoder);
     }
 
     /// <summary>Frees what is not in the garbage collector's heap.</summary>
-    public void Dispose()
-    {
-        while (_gzip.TryPop(out var encoder))
-            encoder.Dispose();
-    }
-
-    private Stack<BodyEncoder> Encoders(ContentCoding coding) => coding == ContentCoding.Gzip ? _gzip : _brotli;
+    public void Dispose() => Compressors.Dispose();
 }

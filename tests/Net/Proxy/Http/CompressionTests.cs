@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
@@ -72,6 +73,55 @@ public sealed class CompressionTests
         Assert.Equal($"HTTP/1.1 {status}\r\n{fields}\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok", client.HearsAll());
     }
 
+    [Theory]
+    [InlineData("gzip")]
+    [InlineData("br")]
+    public void Interleaved_responses_share_a_compressor_but_not_their_content(string coding)
+    {
+        using var compressors = new SharedCompressors();
+        var random = new Random(3);
+        var responses = Enumerable.Range(0, 4).Select(_ => (Text: new StringBuilder(), Output: new MemoryStream())).ToArray();
+        var output = new byte[20_000];
+        for (var turn = 0; turn < 400 + responses.Length; turn++)
+        {
+            var (text, compressed) = responses[turn < 400 ? random.Next(responses.Length) : turn - 400];
+            // All responses repeat the same words, so a reference into another one's history would be tempting.
+            var part = string.Concat(Enumerable.Range(0, random.Next(1, 600)).Select(_ => $"the quick fox {random.Next(9)} "));
+            compressed.Write(output, 0, Compress(compressors, coding, text, part, output, isLast: turn >= 400));
+        }
+
+        foreach (var (text, compressed) in responses)
+        {
+            Assert.Equal(text.ToString(), Unpacked(compressed.ToArray(), coding == "gzip" ? "deflate" : coding));
+            Assert.InRange(compressed.Length, 1, text.Length / 4);
+        }
+    }
+
+    [Theory]
+    [InlineData("gzip")]
+    [InlineData("br")]
+    public void Trailers_follow_a_compressed_body(string coding)
+    {
+        using var plane = new HttpPlane(Both);
+        var (client, server) = Ask(plane, coding);
+
+        server.Say("HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nServer-Timing: db\r\n\r\n");
+
+        var response = client.HearsAll();
+        Assert.EndsWith("\r\n0\r\nServer-Timing: db\r\n\r\n", response);
+        Assert.Equal("ok", Unpacked(Unchunked(response.Split("\r\n\r\n", 2)[1]), coding));
+    }
+
+    private static unsafe int Compress(SharedCompressors compressors, string coding, StringBuilder text, string part, byte[] into, bool isLast)
+    {
+        var (bytes, isFirst) = (Encoding.ASCII.GetBytes(part), text.Length == 0);
+        text.Append(part);
+        if (coding == "br")
+            return compressors.Brotli(bytes, into, isFirst, isLast);
+        fixed (byte* start = bytes)
+            return compressors.Deflate(text, start, bytes.Length, into, isFirst, isLast);
+    }
+
     private static (Socket Client, Socket Server) Ask(HttpPlane plane, string accepted)
     {
         var client = plane.Connect();
@@ -98,17 +148,15 @@ public sealed class CompressionTests
 
     private static string Unpacked(byte[] content, string coding)
     {
-        using Stream stream = coding == "br" ? new BrotliStream(new MemoryStream(content), CompressionMode.Decompress) : new GZipStream(new MemoryStream(content), CompressionMode.Decompress);
+        using Stream stream = coding switch
+        {
+            "br" => new BrotliStream(new MemoryStream(content), CompressionMode.Decompress),
+            "deflate" => new DeflateStream(new MemoryStream(content), CompressionMode.Decompress),
+            _ => new GZipStream(new MemoryStream(content), CompressionMode.Decompress),
+        };
         var text = new MemoryStream();
-        try
-        {
-            stream.CopyTo(text);
-        }
-        catch (InvalidDataException)
-        {
-            // The end has not come yet.
-        }
-
+        // A truncated stream yields what has arrived; a wrong checksum throws.
+        stream.CopyTo(text);
         return Encoding.Latin1.GetString(text.ToArray());
     }
 }
