@@ -46,7 +46,11 @@ public sealed class AdminActor : ReceiveActor
 
         Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.Tracks(_settings, _tracks, time)));
         Receive<TrafficMessages.AllCountersRead>(read => _counters = read.Counters);
-        Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(new AdminMessages.TrafficCsv(HaproxyLines.Of(_settings, _counters, _backends, time), _counters)));
+        Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(
+            new AdminMessages.TrafficCsv(HaproxyLines.Of(_settings, _counters, _backends, time), _counters)
+            {
+                Servers = HaproxyServerDetails.Of(_settings, _backends),
+            }));
         Receive<TrafficMessages.ClusterTraffic>(traffic => _everywhere = traffic);
 
         Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(Vips()) { Gaps = _gaps }));

@@ -128,7 +128,7 @@ public static class HaproxyLines
             ["type"] = ServerType,
             ["rate"] = read?.Rate ?? 0,
             ["rate_max"] = read?.MostRate ?? 0,
-            ["uweight"] = server.Weight,
+            ["uweight"] = state?.Weight ?? server.Weight,
             ["-"] = "-",
             ["used_conn_cur"] = read?.Sessions ?? 0,
             ["eint"] = read?.NoPorts ?? 0,
@@ -143,7 +143,10 @@ public static class HaproxyLines
     {
         var all = servers.ToArray();
         var exchanges = read?.Exchanges ?? new();
-        var open = states.Where(TakesNew).Select(state => state.Server).ToHashSet();
+        var open = states.Where(TakesNew).ToDictionary(state => state.Server, state => state.Weight);
+        var usable = backend.Servers.Where(server => open.ContainsKey(server.Name)).ToLookup(server => server.Backup, server => open[server.Name]);
+        // Backups count only while they serve: when no active server is usable, and then only the first unless all-backups is set.
+        var weight = usable[false].Any() ? usable[false].Sum() : backend.Balancing.AllBackups ? usable[true].Sum() : usable[true].FirstOrDefault();
         return new Dictionary<string, object>
         {
             ["pxname"] = backend.Name,
@@ -163,9 +166,10 @@ public static class HaproxyLines
             ["wretr"] = all.Sum(server => server.Retries),
             ["wredis"] = all.Sum(server => server.Redispatches),
             ["status"] = open.Count > 0 || backend.Servers.IsEmpty ? "UP" : "DOWN",
-            ["weight"] = states.Where(TakesNew).Sum(state => state.Weight),
-            ["act"] = backend.Servers.Count(server => !server.Backup && open.Contains(server.Name)),
-            ["bck"] = backend.Servers.Count(server => server.Backup && open.Contains(server.Name)),
+            ["weight"] = weight,
+            ["uweight"] = weight,
+            ["act"] = usable[false].Count(),
+            ["bck"] = usable[true].Count(),
             ["pid"] = 1,
             ["iid"] = id,
             ["sid"] = 0,

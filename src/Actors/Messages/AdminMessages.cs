@@ -142,6 +142,9 @@ public static class AdminMessages
     /// <param name="Counters">What they are made of.</param>
     public sealed record TrafficCsv(ImmutableArray<ImmutableArray<string>> Lines, DataPlaneCounters Counters) : INodeMessage
     {
+        /// <summary>Has an entry for every server in <see cref="Lines"/>.</summary>
+        public ImmutableDictionary<ServerName, HaproxyServerDetails> Servers { get; init; } = [];
+
         /// <summary>In HAProxy's CSV format.</summary>
         public string Text => HaproxyCsv.Render(Lines);
     }

@@ -5,8 +5,8 @@ using HaActors.Host.Config;
 namespace HaActors.Host.Haproxy;
 
 /// <summary>
-/// One client of the statistics socket. As with HAProxy, it is answered once and let go, unless it begins with <c>prompt</c>; a line may have several
-/// commands, with a semicolon between them.
+/// One client of the statistics socket. As in HAProxy, the connection closes once all received lines have run, unless the client has
+/// sent <c>prompt</c>. Semicolons separate commands on one line.
 /// </summary>
 internal sealed class HaproxyClient(Socket socket, HaproxyCommands commands, PbmLevel level)
 {
@@ -28,22 +28,22 @@ internal sealed class HaproxyClient(Socket socket, HaproxyCommands commands, Pbm
                 return;
             await SendAsync(await AnswerAsync(line), stop);
         }
-        while (_talk is { Prompts: true, IsOver: false });
+        while (!_talk.IsOver && (_talk.Prompts || _length > 0 || socket.Available > 0));
         socket.Shutdown(SocketShutdown.Send);
     }
 
     private async Task<string> AnswerAsync(string line)
     {
         var text = new StringBuilder();
-        foreach (var command in Split(line, ';'))
+        foreach (var words in Parse(line))
         {
-            var answer = await commands.RunAsync([.. Split(command, ' ').Where(word => word.Length > 0)], _talk);
+            var answer = await commands.RunAsync(words, _talk);
             if (_talk.IsOver)
-                return text.ToString();
-            text.Append(answer).Append('\n');
+                break;
+            text.Append(answer).Append(_talk.Prompts ? "\n> " : "\n");
         }
 
-        return _talk.Prompts ? text.Append("> ").ToString() : text.ToString();
+        return text.ToString();
     }
 
     /// <summary>Null: the client has said all, or something too long.</summary>
@@ -87,27 +87,27 @@ internal sealed class HaproxyClient(Socket socket, HaproxyCommands commands, Pbm
         return limit;
     }
 
-    /// <summary>At every separator that has no backslash before it; such a backslash goes.</summary>
-    private static IEnumerable<string> Split(string text, char separator)
+    /// <summary>Splits a line into commands and those into words. A backslash escapes the next character.</summary>
+    private static IEnumerable<string[]> Parse(string line)
     {
-        var part = new StringBuilder();
-        for (var i = 0; i < text.Length; i++)
+        var words = new List<string>();
+        var word = new StringBuilder();
+        for (var i = 0; i <= line.Length; i++)
         {
-            if (text[i] == '\\' && i + 1 < text.Length && text[i + 1] == separator)
+            var next = i < line.Length ? line[i] : ';';
+            if (next is not (' ' or '\t' or ';'))
             {
-                part.Append(text[++i]);
+                word.Append(next == '\\' && i + 1 < line.Length ? line[++i] : next);
+                continue;
             }
-            else if (text[i] != separator)
-            {
-                part.Append(text[i]);
-            }
-            else
-            {
-                yield return part.ToString();
-                part.Clear();
-            }
-        }
 
-        yield return part.ToString();
+            if (word.Length > 0)
+                words.Add(word.ToString());
+            word.Clear();
+            if (next != ';')
+                continue;
+            yield return [.. words];
+            words.Clear();
+        }
     }
 }

@@ -39,7 +39,7 @@ internal sealed class HaproxyOrders(HaproxySource source)
     public async Task<string> GetWeightAsync(string[] words, HaproxyTalk talk)
     {
         var server = await ServerAsync(words);
-        return $"{server.Of("weight")} (initial {server.Of("uweight")})\n";
+        return $"{server.Weight} (initial {server.InitialWeight})\n";
     }
 
     public async Task<string> SetFrontendAsync(string[] words, bool enable)
@@ -67,7 +67,7 @@ internal sealed class HaproxyOrders(HaproxySource source)
     {
         var server = await ServerAsync(words);
         // That there are none is no failure here.
-        await source.Orders.KillAsync("", "", server.Of("pxname"), server.Of("svname"));
+        await source.Orders.KillAsync("", "", server.Backend, server.Name);
         return "";
     }
 
@@ -82,23 +82,30 @@ internal sealed class HaproxyOrders(HaproxySource source)
         return "";
     }
 
-    /// <summary>The line of the server that the first word names.</summary>
-    private async Task<ImmutableArray<string>> ServerAsync(string[] words)
+    /// <summary>Finds the server that the first word names as BACKEND/SERVER. Either part can be #ID.</summary>
+    private async Task<Server> ServerAsync(string[] words)
     {
         if (words.FirstOrDefault("").Split('/') is not [var backend, var server])
             throw new HaproxyRefusal("Require 'backend/server'.");
-        var lines = (await source.ReadAsync()).Lines.Where(line => line.Of("pxname") == backend && line.Of("svname") != "FRONTEND").ToList();
+        var read = await source.ReadAsync();
+        var lines = read.Lines.Where(line => line.Of("svname") != "FRONTEND" && IsNamed(line, backend, "pxname", "iid")).ToList();
         if (lines.Count == 0)
             throw new HaproxyRefusal("No such backend.");
-        var found = lines.FirstOrDefault(line => line.Of("svname") == server && line.Of("svname") != "BACKEND");
-        return found.IsDefault ? throw new HaproxyRefusal(NoServer) : found;
+        var found = lines.FirstOrDefault(line => line.Of("svname") != "BACKEND" && IsNamed(line, server, "svname", "sid"));
+        if (found.IsDefault)
+            throw new HaproxyRefusal(NoServer);
+        var name = new ServerName(found.Of("pxname"), found.Of("svname"));
+        return new Server(name.Backend, name.Server, found.Of("uweight"), read.Servers[name].InitialWeight);
     }
 
-    private async Task<string> SetAsync(ImmutableArray<string> server, string state, string weight) =>
-        Answer(await source.Orders.SetServerAsync(server.Of("pxname"), server.Of("svname"), state, weight));
+    private static bool IsNamed(ImmutableArray<string> line, string name, string nameColumn, string idColumn) =>
+        name.StartsWith('#') ? line.Of(idColumn) == name[1..] : line.Of(nameColumn) == name;
+
+    private async Task<string> SetAsync(Server server, string state, string weight) =>
+        Answer(await source.Orders.SetServerAsync(server.Backend, server.Name, state, weight));
 
     /// <summary>A part of the configured weight, or the weight itself.</summary>
-    private static string WeightOf(string? given, ImmutableArray<string> server)
+    private static string WeightOf(string? given, Server server)
     {
         if (string.IsNullOrEmpty(given))
             throw new HaproxyRefusal("Require <weight> or <weight%>.");
@@ -108,7 +115,7 @@ internal sealed class HaproxyOrders(HaproxySource source)
         {
             if (weight < 0)
                 throw new HaproxyRefusal("Relative weight must be positive.");
-            weight = (int)Math.Min(MostWeight, (long)weight * int.Parse(server.Of("uweight"), CultureInfo.InvariantCulture) / 100);
+            weight = (int)Math.Min(MostWeight, (long)weight * server.InitialWeight / 100);
         }
 
         return weight is >= 0 and <= MostWeight
@@ -117,4 +124,6 @@ internal sealed class HaproxyOrders(HaproxySource source)
     }
 
     private static string Answer(CommandResult result) => result.Ok ? "" : throw new HaproxyRefusal(result.Text);
+
+    private sealed record Server(string Backend, string Name, string Weight, int InitialWeight);
 }

@@ -13,25 +13,20 @@ internal static class HaproxyServerState
 
     private const int FirstCode = 5;
 
-    // management.txt, "show servers state": bits of srv_admin_state.
-    private const int Maintenance = 0x01;
-    private const int Drained = 0x08;
-
-    public static string Of(ImmutableArray<string> line)
+    public static string Of(ImmutableArray<string> line, HaproxyServerDetails details)
     {
         var (host, port) = Split(line.Of("addr"));
         var isAddress = IPAddress.TryParse(host, out _);
         var (status, check) = (line.Of("status"), Codes.IndexOf(line.Of("check_status")));
         // 0 stopped, 2 running, 3 stopping.
         var operational = status switch { "DOWN" or "MAINT" => 0, "NOLB" => 3, _ => 2 };
-        var administrative = status switch { "MAINT" => Maintenance, "DRAIN" => Drained, _ => 0 };
         var isChecked = line.Of("check_status").Length > 0;
         // 0 unknown, 2 failed, 3 passed, 4 passed on condition.
         var result = line.Of("check_status") switch { "" or "INI" or "SOCKERR" => 0, "L7OKC" => 4, var code when code.EndsWith("OK", StringComparison.Ordinal) => 3, _ => 2 };
         object[] values =
         [
-            line.Of("iid"), line.Of("pxname"), line.Of("sid"), line.Of("svname"), isAddress ? host : "-", operational, administrative, line.Of("weight"),
-            line.Of("uweight"), Or(line.Of("lastchg")), check < 0 ? 0 : check + FirstCode, result, Or(line.Of("check_health")),
+            line.Of("iid"), line.Of("pxname"), line.Of("sid"), line.Of("svname"), isAddress ? host : "-", operational, details.AdminFlags,
+            line.Of("uweight"), details.InitialWeight, Or(line.Of("lastchg")), check < 0 ? 0 : check + FirstCode, result, Or(line.Of("check_health")),
             // Configured and enabled.
             isChecked ? 6 : 0, 0, 0, 0, isAddress ? "-" : host, port, "-", 0, 0, "-", "-", 0,
         ];

@@ -42,15 +42,19 @@ internal sealed class HaproxyTables(HaproxySource source)
         $"# name\n{string.Concat((await source.ReadAsync()).Lines.Where(line => line.Of("svname") == "BACKEND").Select(line => $"{line.Of("pxname")}\n"))}";
 
     /// <summary>Version 1 of HAProxy's server states.</summary>
-    public async Task<string> StatesAsync(string[] words, HaproxyTalk talk) =>
-        "1\n# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_iweight srv_time_since_last_change srv_check_status "
-        + "srv_check_result srv_check_health srv_check_state srv_agent_state bk_f_forced_id srv_f_forced_id srv_fqdn srv_port srvrecord srv_use_ssl "
-        + $"srv_check_port srv_check_addr srv_agent_addr srv_agent_port\n{string.Concat((await ServersAsync(words)).Select(HaproxyServerState.Of))}";
+    public async Task<string> StatesAsync(string[] words, HaproxyTalk talk)
+    {
+        var read = await source.ReadAsync();
+        var states = Servers(read.Lines, words).Select(line => HaproxyServerState.Of(line, read.Servers[new(line.Of("pxname"), line.Of("svname"))]));
+        return "1\n# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_iweight srv_time_since_last_change srv_check_status "
+            + "srv_check_result srv_check_health srv_check_state srv_agent_state bk_f_forced_id srv_f_forced_id srv_fqdn srv_port srvrecord srv_use_ssl "
+            + $"srv_check_port srv_check_addr srv_agent_addr srv_agent_port\n{string.Concat(states)}";
+    }
 
     /// <summary>A dash stands for what only HAProxy has.</summary>
     public async Task<string> ConnectionsAsync(string[] words, HaproxyTalk talk) =>
         "# bkname/svname bkid/svid addr port - purge_delay used_cur used_max need_est unsafe_nb safe_nb idle_lim idle_cur idle_per_thr\n"
-        + string.Concat((await ServersAsync(words)).Select(line =>
+        + string.Concat(Servers((await source.ReadAsync()).Lines, words).Select(line =>
         {
             var (host, port) = HaproxyServerState.Split(line.Of("addr"));
             return $"{line.Of("pxname")}/{line.Of("svname")} {line.Of("iid")}/{line.Of("sid")} {host} {port} - - {line.Of("scur")} {line.Of("smax")} - - - - - -\n";
@@ -86,9 +90,8 @@ internal sealed class HaproxyTables(HaproxySource source)
 
     private static long Number(ImmutableArray<string> line, string column) => long.Parse(line.Of(column), CultureInfo.InvariantCulture);
 
-    private async Task<List<ImmutableArray<string>>> ServersAsync(string[] words)
+    private static List<ImmutableArray<string>> Servers(ImmutableArray<ImmutableArray<string>> lines, string[] words)
     {
-        var lines = (await source.ReadAsync()).Lines;
         if (words.Length > 0 && !lines.Any(line => line.Of("svname") == "BACKEND" && line.Of("pxname") == words[0]))
             throw new HaproxyRefusal(NoBackend);
         return [.. lines.Where(line => line.Of("type") == "2" && (words.Length == 0 || line.Of("pxname") == words[0]))];

@@ -14,9 +14,9 @@ public sealed class HaproxySocketTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void One_line_is_answered_unless_the_client_asks_for_prompts()
+    public void Every_line_that_was_sent_runs()
     {
-        Assert.Equal("admin\n\n", _node.Ask("show cli level\nshow backend"));
+        Assert.Equal("admin\n\n# name\napp\n\n", _node.Ask("show cli level\nshow backend"));
         Assert.Equal("\n> admin\n\n> # name\napp\n\n> ", _node.Ask("prompt\nshow cli level\nshow backend\nquit"));
         Assert.Equal("admin\n\n", _node.Ask("show cli level;quit;show cli level"));
     }

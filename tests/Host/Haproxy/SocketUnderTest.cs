@@ -83,7 +83,11 @@ internal sealed class SocketUnderTest : IDisposable
                 new("s2", "", 50, HealthState.Down, new ProbeResult(ProbeCode.L4CON, "Connection refused", TimeSpan.Zero), default),
             ];
             var tables = new Dictionary<string, HealthMessages.BackendChanged> { ["app"] = new("app", false, [.. servers]) };
-            Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(new AdminMessages.TrafficCsv(HaproxyLines.Of(settings, counters, tables, TimeProvider.System), counters)));
+            Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(
+                new AdminMessages.TrafficCsv(HaproxyLines.Of(settings, counters, tables, TimeProvider.System), counters)
+                {
+                    Servers = HaproxyServerDetails.Of(settings, tables),
+                }));
             Receive<AdminMessages.GetSessions>(query => Sender.Tell(new AdminMessages.SessionTable(query.Which.Id is null or 26
                 ? [new AdminMessages.SessionRow(26, "192.0.2.1:1111", "www", "app", "s1", "data", 61.5, 10, 20)]
                 : [])));
