@@ -18,6 +18,9 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
     /// <inheritdoc cref="HoconScanner.NestsTooDeep"/>
     public bool NestsTooDeep => Scanned.NestsTooDeep;
 
+    /// <inheritdoc cref="HoconScanner.FirstReserved"/>
+    public int? FirstReserved => Scanned.FirstReserved;
+
     private HoconScanner Scanned => _scanned ??= HoconScanner.Scan(text);
 
     /// <summary>The keys of the text in their order, each with the index of its line.</summary>

@@ -44,17 +44,36 @@ internal static class ConfigTree
         {
             // An empty text is an empty configuration, but the parser refuses it.
             var root = HoconConfigurationFactory.ParseString(string.IsNullOrWhiteSpace(text.Text) ? "{}" : text.Text).Root;
+            if (text.FirstReserved is { } at)
+            {
+                errors.Add(SyntaxError(text, 1 + text.Text.AsSpan(0, at).Count('\n'), $"a value with '{text.Text[at]}' must be in double quotes"));
+                return null;
+            }
+
             var tree = (ConfigObject)new Builder(text.Lines.FirstOrDefault(""), errors).Build(root, "", Origin.Of(text));
             return errors.Count == 0 ? tree : null;
         }
         catch (Exception e) when (e is HoconException or HoconParserException or FormatException or InvalidCastException)
         {
-            var line = (e as HoconParserException)?.LineNumber ?? 0;
-            var source = text.Lines.Length == 0 ? "" : text.Lines[Math.Clamp(line, 1, text.Lines.Length) - 1];
-            var written = text.Text.Split('\n').ElementAtOrDefault(Math.Max(line, 1) - 1) ?? "";
-            errors.Add(new ConfigError("", null, $"not HOCON: {e.Message.ReplaceLineEndings(" ")}{(LikelyCause.OfLine(written) is { Length: > 0 } cause ? cause : LostBrace.Find(text))}", source));
+            // Hocon 2.0.4 appends the path, which holds the value if '=' was forgotten, and a line that ignores includes.
+            errors.Add(SyntaxError(text, (e as HoconParserException)?.LineNumber ?? 0, e.Message.Split(" At path '")[0]));
             return null;
         }
+        catch (Exception e) when (e is not OutOfMemoryException && !VersionLines.IsOwn("Hocon.Configuration"))
+        {
+            // Hocon 2.0.4 fails with arbitrary exceptions on some malformed texts, such as one that ends with '['.
+            errors.Add(SyntaxError(text, 0, $"the parser failed with {e.GetType().Name}"));
+            return null;
+        }
+    }
+
+    /// <param name="line">From 1; 0 if it is unknown.</param>
+    private static ConfigError SyntaxError(ConfigText text, int line, string message)
+    {
+        var source = text.Lines.Length == 0 ? "" : text.Lines[Math.Clamp(line, 1, text.Lines.Length) - 1];
+        var written = text.Text.Split('\n').ElementAtOrDefault(Math.Max(line, 1) - 1) ?? "";
+        var cause = LikelyCause.OfLine(written) is { Length: > 0 } likely ? likely : LostBrace.Find(text);
+        return new ConfigError("", null, $"not HOCON: {message.ReplaceLineEndings(" ")}{cause}", source);
     }
 
     /// <summary>Where a key was written last, and the same of the keys below it.</summary>

@@ -26,6 +26,9 @@ internal sealed class HoconScanner
 
     private const string Include = "include";
 
+    /// <summary>The forbidden characters of the HOCON specification that have no other meaning inside a value.</summary>
+    private const string Reserved = ":=`^?!@*&\\";
+
     private readonly string _text;
     private readonly Stack<ImmutableArray<string>> _objects = new([[]]);
     private readonly List<HoconStatement> _found = [];
@@ -38,6 +41,12 @@ internal sealed class HoconScanner
 
     /// <summary>Whether objects, lists or the elements of a key are nested deeper than <see cref="MaxDepth"/>.</summary>
     public bool NestsTooDeep { get; private set; }
+
+    /// <summary>
+    /// The index of the first reserved character in an unquoted value, or null. Hocon 2.0.4 accepts some of them, and so reads
+    /// <c>a = 1 b = 2</c> as one value.
+    /// </summary>
+    public int? FirstReserved { get; private set; }
 
     public static IEnumerable<HoconStatement> Includes(string text) =>
         text.Contains(Include, StringComparison.Ordinal) ? Scan(text).Statements.Where(statement => statement.Include is not null) : [];
@@ -150,6 +159,7 @@ internal sealed class HoconScanner
     private bool Value(ImmutableArray<string> path)
     {
         var depth = 0;
+        var objects = 0;
         var isPlain = true;
         while (_at < _text.Length)
         {
@@ -179,6 +189,9 @@ internal sealed class HoconScanner
                     return isPlain;
             }
 
+            objects += Current switch { '{' => 1, '}' => -1, _ => 0 };
+            if (objects == 0 && Reserved.Contains(Current))
+                FirstReserved ??= _at;
             _at++;
         }
 

@@ -155,7 +155,13 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
     public void RejectUnknown()
     {
         foreach (var (key, value) in block.Fields.Where(f => !_read.Contains(f.Key)))
-            reading.Fail(value.Path, null, UnknownRule(key), value.Source);
+        {
+            // A key with a space is most likely a key and its value, which may be a secret, with the '=' in the wrong place.
+            if (key.Split([' ', '\t'], 2) is [var first, _])
+                reading.Fail($"{PathOf(first)} ...", null, "unknown key; a key has no spaces: write '=' before the value", value.Source);
+            else
+                reading.Fail(value.Path, null, UnknownRule(key), value.Source);
+        }
     }
 
     private static readonly Dictionary<string, bool> Flags = new()

@@ -48,6 +48,15 @@ public sealed class LikelyCauseTests
         Assert.EndsWith(":6", error.Source);
     }
 
+    [Theory]
+    [InlineData("a = 1 b = 2", 8)]
+    [InlineData("a = '*:9000'", 5)]
+    [InlineData("a = [x, y:1]", 9)]
+    [InlineData("a = \"*:9000\" # b = c!", null)]
+    [InlineData("a : ${?B}, c += [{ d = 1, e : [2] }], f { g = 1e+3 }", null)]
+    public void Scanner_finds_reserved_characters_that_the_Hocon_package_accepts(string text, int? index) =>
+        Assert.Equal(index, HoconScanner.Scan(text).FirstReserved);
+
     [Fact]
     public void Value_with_letters_of_another_encoding_is_refused()
     {
