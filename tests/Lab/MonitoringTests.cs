@@ -94,6 +94,18 @@ public sealed class MonitoringTests
         Assert.Contains("SUCCESS", output);
     }
 
+    [SkippableFact]
+    public void Metrics_are_served_by_DNS_name_and_pass_promtool_except_for_the_former_name()
+    {
+        Need("/usr/bin/promtool", "prometheus");
+        using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
+        using var node = StartNode();
+        var scrape = $"curl -sf -H 'Host: lb.example' http://127.0.0.1:{LabNode.PagesPort}/metrics";
+        Assert.Contains("\nhaproxy_server_uweight{", Programs.RunIn(Host, ["sh", "-c", scrape]).Output);
+        var check = $"{scrape} | grep -v haactors_counter_total | promtool check metrics 2>&1; echo exit $?";
+        Assert.Equal("exit 0", Programs.RunIn(Host, ["sh", "-c", check]).Output.Trim());
+    }
+
     private static void Need(string program, string package) => Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
 
     private static LabNode StartNode()

@@ -26,12 +26,14 @@ internal static class NodeMetrics
         var tracks = (await node.Ask<AdminMessages.TrackTable>(AdminMessages.GetTracks.Instance)).Rows;
         var certificates = (await node.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance)).Rows;
         var counters = (await node.Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance)).Rows;
+        var occurrences = counters.Select(row => new Sample(row.Count, ("area", row.Area), ("kind", row.Kind), ("reason", row.Reason)));
         text.Gauge("haactors_track_failed", "1: what VIPs of this node depend on has failed.", tracks.Select(
                 row => new Sample(row.State is "pending" or "passed" ? 0 : 1, ("track", row.Name))))
             .Gauge("haactors_certificate_end_timestamp_seconds", "When the certificate ends, in seconds since 1970.", certificates.Select(
                 row => new Sample(SecondsOf(row.Ends), ("key", row.Key), ("file", row.Certificate))))
-            .Counter("haactors_counter_total", "What pbm counters show has, since the start of this node's process.", counters.Select(
-                row => new Sample(row.Count, ("area", row.Area), ("kind", row.Kind), ("reason", row.Reason))));
+            .Counter("haactors_occurrences_total", "The rows of pbm counters show, since the start of this node's process.", occurrences)
+            // Released under this name, which promtool rejects because it contains a metric type.
+            .Counter("haactors_counter_total", "The former name of haactors_occurrences_total.", occurrences);
         text.Counter("haactors_limit_refused_total", "Connections and requests that were over a limit of a frontend, on the node that is asked.",
             (await node.Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows.Select(row => new Sample(row.Refused, ("frontend", row.Frontend), ("limit", row.Limit))));
         TrafficMetrics.Add(text, traffic);

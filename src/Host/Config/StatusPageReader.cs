@@ -20,8 +20,8 @@ internal static class StatusPageReader
             ? BindTlsReader.Certificate(section.Reading, pem, isPartOfConfiguration: false)
             : null;
         var hosts = section.List("hosts");
-        foreach (var host in hosts.Where(host => !Names.IsHostName(host.Text)))
-            section.Reading.Fail(host, "must be a host name without a port");
+        foreach (var host in hosts.Where(host => host.Text != "*" && !Names.IsHostName(host.Text)))
+            section.Reading.Fail(host, "must be a host name without a port, or \"*\"");
         section.RejectUnknown();
         return endpoint is null
             ? null

@@ -6,10 +6,10 @@ using Microsoft.AspNetCore.Http;
 namespace HaActors.Host.Http;
 
 /// <summary>
-/// Refuses requests for names that are not this machine's. A web page of a stranger can have its own name lead to this address (DNS rebinding), and the
-/// browser would hand it the status pages as its own. Any thread.
+/// Protects pages without logins from DNS rebinding: a foreign site can point its own name at this address and then read the pages
+/// through an operator's browser. Browsers must therefore use a known name. Other programs may use any name. Thread-safe.
 /// </summary>
-/// <param name="named">More names, as the configuration has them.</param>
+/// <param name="named">More names, from the configuration; "*" allows all.</param>
 internal sealed class PageHosts(string node, ImmutableArray<string> named, Tally tally)
 {
     private static readonly TimeSpan LookupLimit = TimeSpan.FromSeconds(2);
@@ -19,11 +19,11 @@ internal sealed class PageHosts(string node, ImmutableArray<string> named, Tally
     /// <summary>What this machine calls itself in full; asked for when somebody needs it, as it may take a name server.</summary>
     private readonly Lazy<Task<string>> _fullName = new(LookUpAsync);
 
-    /// <summary>Answers 403 in place of the page to those who asked for somebody else.</summary>
+    /// <summary>Responds with 403 if a browser used an unknown name.</summary>
     public async Task CheckAsync(HttpContext context, RequestDelegate next)
     {
         var host = context.Request.Host.Host;
-        if (await IsOwnAsync(host))
+        if (!IsBrowser(context.Request.Headers) || _names.Contains("*") || await IsOwnAsync(host))
         {
             await next(context);
             return;
@@ -33,6 +33,21 @@ internal sealed class PageHosts(string node, ImmutableArray<string> named, Tally
         context.Response.StatusCode = StatusCodes.Status403Forbidden;
         context.Response.ContentType = "text/plain; charset=utf-8";
         await context.Response.WriteAsync("this node is not known by that name: ask for its address, or add the name to ha.admin.http.hosts\n");
+    }
+
+    /// <summary>
+    /// A script can replace User-Agent in some browsers, but cannot remove Accept-Language or add a Sec- header (Fetch standard).
+    /// Node.js imitates both, but sends Sec-Fetch-Mode without Sec-Fetch-Site. PowerShell and many monitors imitate only "Mozilla/".
+    /// </summary>
+    private static bool IsBrowser(IHeaderDictionary headers)
+    {
+        if (headers.ContainsKey("Sec-Fetch-Site") || headers.ContainsKey("Origin"))
+            return true;
+        if (headers.ContainsKey("Accept-Language") && !headers.ContainsKey("Sec-Fetch-Mode"))
+            return true;
+        var agent = headers.UserAgent.ToString();
+        return agent.StartsWith("Mozilla/", StringComparison.Ordinal)
+            && !agent.Contains("PowerShell/", StringComparison.Ordinal) && !agent.Contains("(compatible;", StringComparison.Ordinal);
     }
 
     /// <summary>No stranger can have an address for the name of his page.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using HaActors.Actors.Admin;
@@ -82,6 +83,7 @@ public sealed partial class MetricsTests : IDisposable
             haactors_track_failed{track="uplink"} 0
             haactors_track_failed{track="disk"} 1
             haactors_certificate_end_timestamp_seconds{key="ha.frontends.www.tls.certificates",file="/etc/www.pem"} 1767323045
+            haactors_occurrences_total{area="log",kind="lost",reason="a \"b\\c\nd"} 3
             haactors_counter_total{area="log",kind="lost",reason="a \"b\\c\nd"} 3
             haactors_limit_refused_total{frontend="www",limit="crowd"} 5
             haactors_frontend_up{frontend="www",node="h1"} 1
@@ -111,6 +113,20 @@ public sealed partial class MetricsTests : IDisposable
         Assert.All(names, name => Assert.Matches(
             $"(?m)^# HELP {name} [^\n]+\n# TYPE {name} {(name.EndsWith("_total", StringComparison.Ordinal) ? "counter" : name.EndsWith("gap_seconds", StringComparison.Ordinal) ? "histogram" : "gauge")}\n{name}", text));
         Assert.Equal(names.Length, text.Split("# TYPE").Length - 1);
+    }
+
+    [SkippableFact]
+    public async Task Promtool_accepts_every_metric_but_the_one_former_name()
+    {
+        Skip.IfNot(File.Exists("/usr/bin/promtool"), "needs promtool: Debian package prometheus");
+        var start = new ProcessStartInfo("/usr/bin/promtool", "check metrics") { RedirectStandardInput = true, RedirectStandardError = true };
+        using var promtool = Process.Start(start)!;
+        var lines = (await RenderAsync()).Split('\n').Where(line => !line.Contains("haactors_counter_total", StringComparison.Ordinal));
+        await promtool.StandardInput.WriteAsync(string.Join('\n', lines));
+        promtool.StandardInput.Close();
+        Assert.Equal("", await promtool.StandardError.ReadToEndAsync());
+        await promtool.WaitForExitAsync();
+        Assert.Equal(0, promtool.ExitCode);
     }
 
     private async Task<string> RenderAsync()

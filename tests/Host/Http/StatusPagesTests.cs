@@ -169,7 +169,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("LocalHost:80", HttpStatusCode.OK)]
     [InlineData("h1", HttpStatusCode.OK)]
     [InlineData("status.example:9000", HttpStatusCode.OK)]
-    public async Task Pages_without_logins_are_for_those_who_ask_for_this_machine(string host, HttpStatusCode expected)
+    public async Task Pages_without_logins_need_a_known_name_in_a_browser(string host, HttpStatusCode expected)
     {
         await using var pages = new StatusPages(AnyPort with { Hosts = ["status.example"] }, "h1");
         pages.Console = Console();
@@ -177,8 +177,36 @@ public sealed class StatusPagesTests : IAsyncLifetime
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(pages.Address!, path));
             request.Headers.Host = host;
+            request.Headers.Add("Accept-Language", "en");
             using var answer = await _client.SendAsync(request);
             Assert.Equal(status, answer.StatusCode);
+        }
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.OK, "status.example")]
+    [InlineData(HttpStatusCode.OK, "status.example", "User-Agent: Prometheus/2.42.0", "Accept-Encoding: gzip")]
+    [InlineData(HttpStatusCode.OK, "status.example", "User-Agent: node", "Accept-Language: *", "Sec-Fetch-Mode: cors")]
+    [InlineData(HttpStatusCode.OK, "status.example", "User-Agent: Mozilla/5.0 (Linux; Debian; en-US) PowerShell/7.4.0")]
+    [InlineData(HttpStatusCode.OK, "status.example", "User-Agent: Mozilla/5.0 (compatible; Monitor/2.0)")]
+    [InlineData(HttpStatusCode.Forbidden, "status.example", "User-Agent: Mozilla/5.0 (X11; Linux x86_64) Gecko/20100101 Firefox/128.0")]
+    [InlineData(HttpStatusCode.Forbidden, "status.example", "User-Agent: Prometheus/2.42.0", "Accept-Language: *")]
+    [InlineData(HttpStatusCode.Forbidden, "status.example", "User-Agent: Prometheus/2.42.0", "Accept-Language: ")]
+    [InlineData(HttpStatusCode.Forbidden, "status.example", "Sec-Fetch-Mode: cors", "Sec-Fetch-Site: same-origin")]
+    [InlineData(HttpStatusCode.Forbidden, "status.example", "Origin: http://lb.example")]
+    [InlineData(HttpStatusCode.OK, "*", "Accept-Language: en")]
+    public async Task Unknown_name_is_refused_only_to_browsers(HttpStatusCode expected, string allowed, params string[] headers)
+    {
+        await using var pages = new StatusPages(AnyPort with { Hosts = [allowed] }, "h1");
+        pages.Console = Console();
+        foreach (var path in new[] { "/metrics", "/vip.json", "/;csv", "/" })
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(pages.Address!, path));
+            request.Headers.Host = "lb.example:9000";
+            foreach (var header in headers.Select(line => line.Split(": ", 2)))
+                request.Headers.TryAddWithoutValidation(header[0], header[1]);
+            using var response = await _client.SendAsync(request);
+            Assert.Equal(expected, response.StatusCode);
         }
     }
 
