@@ -5,6 +5,7 @@ using HaActors.Actors.Guardian;
 using HaActors.Actors.Health;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Replication;
+using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Vip;
 using HaActors.Net.Model;
@@ -133,6 +134,13 @@ internal static class NodeActors
             .Answers<IBanQuery>()
             .Receives<ClusterPicture>()
             .Receives<TrafficMessages.BanClient>();
+
+        yield return new ChildSpec(
+                "ticket-keys",
+                Lifetime.Revision,
+                settings => TicketKeyActor.Props(
+                    Replication(settings), services.TicketKeys, settings.Node.TicketKeyRotation, services.IsClusterAuthenticated))
+            .Receives<ClusterPicture>();
 
         yield return new ChildSpec(
                 "counters", Lifetime.Revision, _ => CountersActor.Props(services.Tally, services.Redundancy, services.DataPlane))

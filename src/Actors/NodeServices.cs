@@ -2,6 +2,7 @@ using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Health;
 using HaActors.Actors.Monitoring;
+using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Vip;
 using HaActors.Actors.Vip.Handover;
@@ -69,6 +70,12 @@ public sealed record NodeServices(
 
     /// <summary>One per process.</summary>
     public Tally Tally { get; init; } = new();
+
+    /// <summary>The session ticket keys of this node and its peers.</summary>
+    public TicketKeyTable TicketKeys { get; } = new(DataPlane.TicketKeys, Time);
+
+    /// <summary>True if cluster connections are encrypted and peers must prove their identity, so that secrets may be replicated.</summary>
+    public bool IsClusterAuthenticated { get; init; }
 
     /// <summary>What this node shows to the others, as this actor system has loaded it; null: the nodes talk without TLS.</summary>
     public CertificateEnd? ClusterCertificate { get; init; }

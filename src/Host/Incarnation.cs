@@ -63,6 +63,7 @@ internal sealed class Incarnation
     {
         var settings = reloader.Current;
         var identity = settings.Cluster.Open();
+        services = services with { IsClusterAuthenticated = identity is not null };
         if (identity is not null && settings.Cluster.Tls is { } tls)
             services = services with { ClusterCertificate = tls.EndOf(identity.Certificate, settings.Services.Node.Name) };
 

@@ -25,6 +25,9 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Whether <see cref="CutOffAsync"/> may be called.</summary>
     public bool CanBeCut { get; init; }
 
+    /// <summary>Whether a node treats its cluster connections as authenticated.</summary>
+    public Func<string, bool> IsAuthenticated { get; init; } = _ => false;
+
     public TestNode this[string name] => _nodes[name];
 
     public IEnumerable<TestNode> Living => _nodes.Values;
@@ -34,7 +37,7 @@ public sealed class TestCluster : IAsyncDisposable
     {
         var names = Enumerable.Range(1, nodes).Select(i => $"h{i}").ToArray();
         foreach (var name in names)
-            _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, Backend, CanBeCut);
+            _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, Backend, CanBeCut, IsAuthenticated(name));
 
         var seed = _nodes["h1"].Address;
         foreach (var node in _nodes.Values)
@@ -56,7 +59,8 @@ public sealed class TestCluster : IAsyncDisposable
     public void Restart(TestNode crashed)
     {
         var seed = _nodes.Values.First().Address;
-        _nodes[crashed.Name] = TestNode.Start(crashed.Name, crashed.Address.Port!.Value, Lan, Vips, Placement, Backend, CanBeCut);
+        _nodes[crashed.Name] = TestNode.Start(
+            crashed.Name, crashed.Address.Port!.Value, Lan, Vips, Placement, Backend, CanBeCut, IsAuthenticated(crashed.Name));
         _nodes[crashed.Name].Join(seed);
     }
 
@@ -82,7 +86,7 @@ public sealed class TestCluster : IAsyncDisposable
     public void Start(string name, BackendSettings? backend = null)
     {
         var seed = _nodes.Values.First().Address;
-        _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, backend ?? Backend, CanBeCut);
+        _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, backend ?? Backend, CanBeCut, IsAuthenticated(name));
         _nodes[name].Join(seed);
     }
 

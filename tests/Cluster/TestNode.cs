@@ -37,7 +37,9 @@ public sealed class TestNode
 
     public Address Address { get; }
 
-    public static TestNode Start(string name, int port, FakeLan lan, ImmutableArray<VipSettings> vips, PlacementSettings placement, BackendSettings backend, bool canBeCut = false)
+    public static TestNode Start(
+        string name, int port, FakeLan lan, ImmutableArray<VipSettings> vips, PlacementSettings placement, BackendSettings backend,
+        bool canBeCut = false, bool isAuthenticated = false)
     {
         var configuration = ConfigurationFactory.ParseString(Configuration(name, port));
         var system = ActorSystem.Create("ha", canBeCut ? ConfigurationFactory.ParseString(Cuttable).WithFallback(configuration) : configuration);
@@ -46,7 +48,10 @@ public sealed class TestNode
         var probes = new FakeProbes();
         var engine = lan.Join(name);
         var services = new NodeServices(
-            engine, dataPlane, handover, probes, new CheckScheduler(), new FakeNames(), new PlanMemory(), TimeProvider.System);
+            engine, dataPlane, handover, probes, new CheckScheduler(), new FakeNames(), new PlanMemory(), TimeProvider.System)
+        {
+            IsClusterAuthenticated = isAuthenticated,
+        };
         var timings = new NodeTimings
         {
             ReportInterval = TimeSpan.FromMilliseconds(250),

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
 using HaActors.Net.Proxy;
 
@@ -49,6 +50,7 @@ internal static class EntryCodec<TEntry>
     MaxDepth = 8)]
 [JsonSerializable(typeof(Ban))]
 [JsonSerializable(typeof(StickEntry))]
+[JsonSerializable(typeof(SharedTicketKey))]
 [JsonSerializable(typeof(LimitCountBatch))]
 [JsonSerializable(typeof(ClusterMessages.TrafficReport))]
 [JsonSerializable(typeof(EventMessages.NodeEvent))]

@@ -25,6 +25,7 @@ internal static class NodeReader
             section.Integer("weight", 0, 1000))
         {
             BufferSize = section.Integer("bufsize", NodeSettings.LeastBufferSize, NodeSettings.MostBufferSize),
+            TicketKeyRotation = section.Duration("ticket-key-rotation", TimeSpan.FromSeconds(1), NodeSettings.MaxTicketKeyRotation),
             Http2MemoryMegabytes = section.Integer("http2-memory-mb", 0, 65536),
         };
         var shutdownTimeout = section.Duration("shutdown-timeout", TimeSpan.FromSeconds(1), OneHour);

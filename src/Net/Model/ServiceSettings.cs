@@ -66,6 +66,11 @@ public sealed record NodeSettings(string Name, string Interface, IPAddress Addre
     /// <summary>Bytes of the longest head of a request or an answer, 16384-61439 (HAProxy <c>tune.bufsize</c>).</summary>
     public int BufferSize { get; init; } = LeastBufferSize;
 
+    public static TimeSpan MaxTicketKeyRotation { get; } = TimeSpan.FromHours(24);
+
+    /// <summary>How long a key encrypts new TLS session tickets, 1 s-24 h.</summary>
+    public TimeSpan TicketKeyRotation { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>Enough for the largest window of eight streams, or for smaller windows of hundreds.</summary>
     public const int DefaultHttp2MemoryMegabytes = 128;
 

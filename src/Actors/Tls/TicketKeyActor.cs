@@ -1,0 +1,60 @@
+using Akka.Actor;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Replication;
+using HaActors.Net.Proxy.Tls;
+
+namespace HaActors.Actors.Tls;
+
+/// <summary>
+/// Rotates the session ticket keys, and replicates them so that clients can resume their sessions after a failover. One per node.
+/// Unless the cluster connection is authenticated and encrypted, it neither sends keys nor accepts any.
+/// </summary>
+public sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
+{
+    // A key is replaced or deleted at most this fraction of a period late.
+    private const int TicksPerPeriod = 20;
+
+    private readonly TicketKeyTable _table;
+    private readonly TimeSpan _period;
+    private readonly bool _isClusterAuthenticated;
+
+    public TicketKeyActor(ReplicationContext context, TicketKeyTable table, TimeSpan period, bool isClusterAuthenticated)
+        : base("ticket keys", context)
+    {
+        (_table, _period, _isClusterAuthenticated) = (table, period, isClusterAuthenticated);
+        Receive<Tick>(_ => Advance());
+    }
+
+    /// <param name="period">How long a key encrypts new tickets.</param>
+    public static Props Props(ReplicationContext context, TicketKeyTable table, TimeSpan period, bool isClusterAuthenticated) =>
+        Akka.Actor.Props.Create(() => new TicketKeyActor(context, table, period, isClusterAuthenticated));
+
+    protected override void PreStart()
+    {
+        Advance();
+        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _period / TicksPerPeriod);
+    }
+
+    protected override IEnumerable<SharedTicketKey> ReadAll() => _isClusterAuthenticated ? _table.Export() : [];
+
+    protected override bool IsValid(SharedTicketKey entry) => TicketKey.Import(entry.Secret) is not null;
+
+    // An attacker who could add a key could forge the ticket of a client with a certificate.
+    protected override void Merge(IReadOnlyList<SharedTicketKey> entries)
+    {
+        if (_isClusterAuthenticated)
+            _table.Merge(entries);
+    }
+
+    private void Advance()
+    {
+        var created = _table.Advance(_period);
+        if (_isClusterAuthenticated && created.Count > 0)
+            Publish(created);
+    }
+
+    private sealed class Tick : INodeMessage
+    {
+        public static readonly Tick Instance = new();
+    }
+}

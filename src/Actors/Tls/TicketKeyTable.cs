@@ -1,0 +1,83 @@
+using HaActors.Net.Model;
+using HaActors.Net.Proxy.Tls;
+
+namespace HaActors.Actors.Tls;
+
+/// <summary>
+/// Rotates this node's session ticket keys and holds those of its peers. It outlives its actor, so a reload keeps tickets valid.
+/// </summary>
+/// <remarks>
+/// A key lives for four periods. In the first it is only distributed, so that every peer has it before the first ticket arrives. In the
+/// second it encrypts tickets. In the last two it only decrypts them.
+/// </remarks>
+/// <param name="ring">Receives every change.</param>
+public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
+{
+    /// <summary>Four keys each for 64 nodes, and room for those of nodes that have restarted.</summary>
+    public const int MaxKeys = 1024;
+
+    private const int LifetimePeriods = 4;
+
+    private readonly long _start = time.GetTimestamp();
+    private readonly Dictionary<string, Entry> _keys = [];
+    private TicketKey _current = ring.Current;
+    private TicketKey? _next;
+    private TimeSpan _period;
+    private TimeSpan _rotatesAt;
+
+    private TimeSpan Now => time.GetElapsedTime(_start);
+
+    /// <summary>Rotates if that is due, and deletes expired keys. Call it several times per period.</summary>
+    /// <returns>The keys that it created, for the peers.</returns>
+    public IReadOnlyList<SharedTicketKey> Advance(TimeSpan period)
+    {
+        var created = new List<SharedTicketKey>();
+        if (period != _period || Now >= _rotatesAt)
+        {
+            // The prepared key would expire too early after a change of the period, or after the process was suspended.
+            if (_next is null || period != _period || Now >= _rotatesAt + period)
+            {
+                _next = _next is null ? _current : TicketKey.Generate();
+                created.Add(Add(_next, (LifetimePeriods - 1) * period));
+            }
+
+            (_current, _next) = (_next, TicketKey.Generate());
+            created.Add(Add(_next, LifetimePeriods * period));
+            (_period, _rotatesAt) = (period, Now + period);
+        }
+
+        Apply();
+        return created;
+    }
+
+    /// <summary>All keys that have not expired, including those of peers: a restarted node needs its predecessor's keys.</summary>
+    public IReadOnlyList<SharedTicketKey> Export() => [.. _keys.Values.Select(Share).Where(key => key.LifetimeMs > 0)];
+
+    /// <summary>Adds keys from a peer. Receiving a key again never extends its life.</summary>
+    public void Merge(IEnumerable<SharedTicketKey> keys)
+    {
+        var maxLifetimeMs = (long)(LifetimePeriods * NodeSettings.MaxTicketKeyRotation).TotalMilliseconds;
+        foreach (var shared in keys)
+        {
+            if (TicketKey.Import(shared.Secret) is { } key)
+                _keys.TryAdd(key.Id, new Entry(key, Now + TimeSpan.FromMilliseconds(Math.Clamp(shared.LifetimeMs, 0, maxLifetimeMs))));
+        }
+
+        Apply();
+    }
+
+    private SharedTicketKey Add(TicketKey key, TimeSpan lifetime) => Share(_keys[key.Id] = new Entry(key, Now + lifetime));
+
+    private SharedTicketKey Share(Entry entry) => new(entry.Key.Export(), (long)(entry.ExpiresAt - Now).TotalMilliseconds);
+
+    private void Apply()
+    {
+        var now = Now;
+        var byPriority = _keys.Values.OrderByDescending(entry => entry.Key == _current || entry.Key == _next).ThenByDescending(entry => entry.ExpiresAt);
+        foreach (var entry in byPriority.Where((entry, rank) => entry.ExpiresAt <= now || rank >= MaxKeys).ToList())
+            _keys.Remove(entry.Key.Id);
+        ring.Replace(_current, _keys.Values.Select(entry => entry.Key));
+    }
+
+    private sealed record Entry(TicketKey Key, TimeSpan ExpiresAt);
+}

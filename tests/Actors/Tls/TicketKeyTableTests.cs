@@ -1,0 +1,85 @@
+using HaActors.Actors.Tls;
+using HaActors.Net.Proxy.Tls;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Tls;
+
+public sealed class TicketKeyTableTests
+{
+    private static readonly TimeSpan Period = TimeSpan.FromHours(1);
+
+    private readonly HandClock _clock = new();
+    private readonly TicketKeyRing _ring = new();
+    private readonly TicketKeyRing _peerRing = new();
+    private readonly TicketKeyTable _table;
+    private readonly TicketKeyTable _peer;
+
+    public TicketKeyTableTests()
+    {
+        (_table, _peer) = (new TicketKeyTable(_ring, _clock), new TicketKeyTable(_peerRing, _clock));
+        _peer.Merge(_table.Advance(Period));
+    }
+
+    [Fact]
+    public void Key_encrypts_for_one_period_and_decrypts_for_two_more_on_every_node()
+    {
+        var first = _ring.Current;
+        Pass(Period / 2);
+        Assert.Same(first, _ring.Current);
+        Pass(Period / 2);
+        Assert.NotSame(first, _ring.Current);
+        Pass(Period);
+        Assert.True(Has(_ring, first) && Has(_peerRing, first));
+        Pass(Period);
+        Assert.False(Has(_ring, first) || Has(_peerRing, first));
+        Assert.DoesNotContain(_table.Export(), key => key.Secret == first.Export());
+    }
+
+    [Fact]
+    public void Peer_has_a_key_before_it_is_used()
+    {
+        _clock.Pass(Period);
+        _table.Advance(Period);
+        Assert.True(Has(_peerRing, _ring.Current));
+        Assert.NotEqual(_ring.Current.Id, _peerRing.Current.Id);
+    }
+
+    [Fact]
+    public void Repeated_copy_does_not_extend_the_life_of_a_key()
+    {
+        var (key, copy) = (_ring.Current, _table.Export());
+        Pass(2 * Period);
+        _peer.Merge(copy);
+        Pass(Period);
+        Assert.False(Has(_peerRing, key));
+    }
+
+    [Fact]
+    public void Longer_period_keeps_old_tickets_and_uses_a_key_that_lasts()
+    {
+        var old = _ring.Current;
+        _peer.Merge(_table.Advance(10 * Period));
+        Assert.True(Has(_ring, old));
+        _clock.Pass(9 * Period);
+        _peer.Advance(Period);
+        Assert.True(Has(_peerRing, _ring.Current));
+    }
+
+    [Fact]
+    public void Number_of_keys_is_bounded_and_own_keys_stay()
+    {
+        var own = _table.Export();
+        _table.Merge(Enumerable.Range(0, 2 * TicketKeyTable.MaxKeys).Select(_ => new SharedTicketKey(TicketKey.Generate().Export(), long.MaxValue)));
+        Assert.Equal(TicketKeyTable.MaxKeys, _ring.All.Count);
+        Assert.Empty(own.Except(_table.Export()));
+    }
+
+    private static bool Has(TicketKeyRing ring, TicketKey key) => ring.All.Any(each => each.Export() == key.Export());
+
+    private void Pass(TimeSpan time)
+    {
+        _clock.Pass(time);
+        _peer.Merge(_table.Advance(Period));
+        _peer.Advance(Period);
+    }
+}

@@ -1,0 +1,51 @@
+using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Lab.Tests;
+
+/// <summary>Two nodes with the cluster's key, and a client that resumes its TLS session at their VIP.</summary>
+public sealed class TlsResumptionTests
+{
+    private const string Vip = "10.77.0.101";
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(90);
+
+    [SkippableFact]
+    public void Session_is_resumed_after_a_reload_and_a_failover()
+    {
+        using var hosts = LabFixture.Hosts(("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("c", "10.77.0.3/24"));
+        using var authority = new TestAuthority();
+        var issued = authority.Issue("www.test");
+        File.Copy(issued.Key, issued.Certificate + ".key");
+        Shell.Run(Programs.Find("haactors"), "cluster-key", Path.Combine(LabNetwork.StateFolder, "cluster.key"));
+        using var h1 = new LabNode("h1", "10.77.0.11", Programs.Folder);
+        using var h2 = new LabNode("h2", "10.77.0.12", Programs.Folder);
+        Programs.Start($$"""
+            ha {
+              cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053"] }
+              vips.web { id = 51, addresses = ["{{Vip}}/24"], home = h1 }
+              frontends.www { mode = http, bind = ["*:443"], rules = ["return 200"], tls.certificates = ["{{issued.Certificate}}"] }
+            }
+
+            """, h1, h2);
+        var session = Path.Combine(authority.Folder, "session");
+        Await(h1.Address, $"-sess_out {session}", "New, TLSv1.3");
+        Await(h2.Address, $"-sess_in {session}", "Reused, ");
+
+        File.AppendAllText(Programs.SharedConfig, "ha.frontends.www.maxconn = 500\n");
+        Assert.Equal(0, h2.Pbm("config", "reload").Status);
+        h1.Kill();
+
+        Assert.Contains("Reused, ", Await(Vip, $"-sess_in {session}", "HTTP/1.1 200"));
+        h2.Kill();
+    }
+
+    private static string Await(string address, string options, string expected)
+    {
+        var command = $"printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 10 openssl s_client -connect {address}:443 -ign_eof {options} || sleep 0.2";
+        var output = "";
+        Assert.True(
+            SpinWait.SpinUntil(() => (output = Programs.RunIn("c", "sh", "-c", command).Output).Contains(expected), Timeout),
+            $"{address} never responded with \"{expected}\": {output}");
+        return output;
+    }
+}
