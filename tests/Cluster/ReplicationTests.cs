@@ -17,7 +17,8 @@ public sealed class ReplicationTests
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
-        var limit = new LimitSettings("r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
+        var limit = new LimitSettings(
+            "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
         var clients = Enumerable.Range(0, 20_000).Select(i => new LimitSource((UInt128)i, 0)).ToList();
         LimitTable AddLimit(string node) => cluster[node].DataPlane.Guard.Renew("www", [limit]).Single();
         Task AllOverAsync(LimitTable table, string what) =>
@@ -54,7 +55,8 @@ public sealed class ReplicationTests
         {
             old.ActorOf(Props.Create(() => new OldActor(received, true)), "ha");
             Akka.Cluster.Cluster.Get(old).Join(node.Address);
-            int Deliveries(string network) => received.OfType<ClusterMessages.Bans>().Count(bans => bans.Entries.Any(ban => ban.Network == network));
+            int Deliveries(string network) =>
+                received.OfType<ClusterMessages.Bans>().Count(bans => bans.Entries.Any(ban => ban.Network == network));
 
             await TestCluster.UntilAsync(() => Deliveries("192.0.2.1") > 1, "the retransmission of an unacknowledged ban");
             await BanAsync(node, "192.0.2.2/32");
@@ -64,9 +66,11 @@ public sealed class ReplicationTests
 
             await TestCluster.UntilAsync(() => node.DataPlane.Stuck.Count == 3, "both pages of the old node's stick table");
             await TestCluster.UntilAsync(
-                () => received.OfType<ClusterMessages.StickBatch>().Any(batch => batch.Entries.Any(entry => entry.Key == "new")), "the stick entry");
+                () => received.OfType<ClusterMessages.StickBatch>().Any(batch => batch.Entries.Any(entry => entry.Key == "new")),
+                "the stick entry");
             await TestCluster.UntilAsync(
-                () => received.OfType<EventMessages.EventBatch>().Any(batch => batch.Events.Any(each => each.Subject == "new")), "the event");
+                () => received.OfType<EventMessages.EventBatch>().Any(batch => batch.Events.Any(each => each.Subject == "new")),
+                "the event");
             await HasEventAsync(node, "old event");
             Assert.DoesNotContain(received, message => message is Actors.Replication.ReplicationMessages.Page);
         }
@@ -77,7 +81,8 @@ public sealed class ReplicationTests
     }
 
     private static async Task BanAsync(TestNode node, string network) => Assert.True(
-        (await node.AskAsync<AdminMessages.ChangeResult>(new ClientMessages.AddBan(IPNetwork.Parse(network), TimeSpan.FromHours(1), ""))).Accepted);
+        (await node.AskAsync<AdminMessages.ChangeResult>(
+            new ClientMessages.AddBan(IPNetwork.Parse(network), TimeSpan.FromHours(1), ""))).Accepted);
 
     private static Task HasEventAsync(TestNode node, string subject) => TestCluster.UntilAsync(
         async () => (await node.AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(10, subject, 0))).Rows.Length == 1,
@@ -110,7 +115,8 @@ public sealed class ReplicationTests
                     new ClusterMessages.Bans([new Ban("192.0.2.9", now, now + 600_000, false, "old", "")]) { Number = 77 },
                 ],
                 ClusterMessages.AskStick ask =>
-                    [new ClusterMessages.StickPiece(ask.Attempt, [new("app", ["s1"], [new($"{ask.Place}", 0, now)])], "app", ask.Place == 0 ? 8 : -1)],
+                    [new ClusterMessages.StickPiece(
+                        ask.Attempt, [new("app", ["s1"], [new($"{ask.Place}", 0, now)])], "app", ask.Place == 0 ? 8 : -1)],
                 EventMessages.EventBatch => [new EventMessages.EventBatch([new("old", 1, 1, now, "order", "old event", "", -1)])],
                 _ => [],
             };

@@ -36,7 +36,7 @@ internal sealed class Outbox(Func<IEnumerable<byte[]>> readAll, int maxBacklogBy
 
     private bool HasUnsent => IsCopying || _backlog.Count > 0;
 
-    /// <summary>Schedules a full copy. A copy in progress finishes first, so that frequent requests cannot starve the table's end.</summary>
+    /// <summary>Schedules a full copy. A copy in progress finishes first, so that frequent requests cannot starve it.</summary>
     public void ScheduleCopy() => _needsCopy = true;
 
     /// <summary>Queues a change. Returns false if the backlog was full and has been replaced by a full copy.</summary>

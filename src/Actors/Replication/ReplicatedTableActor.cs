@@ -18,6 +18,8 @@ namespace HaActors.Actors.Replication;
 public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     where TEntry : class
 {
+    private const string ProblemKind = "table-full";
+
     private static readonly TimeSpan RetransmitTick = TimeSpan.FromMilliseconds(500);
 
     // A problem lasts this long after its bound was last reached, and is logged at most once in this time.
@@ -36,6 +38,9 @@ public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     {
         (_table, _context) = (table, context);
         _replicator = new Replicator(Random.Shared.NextInt64(1, 1L << 62), () => Encode(ReadAll()), context.Settings.MaxBacklogBytes);
+
+        // A reload may have raised the bound. If not, it is reported again.
+        context.Problems.Clear(ProblemKind, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
 
         Receive<ClusterPicture>(picture =>
         {
@@ -82,8 +87,8 @@ public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         {
             ReportBound(
                 _members[peer].Name,
-                $"Replication of {_table} to {_members[peer].Name} fell more than {_context.Settings.MaxBacklogBytes >> 20} MB behind, so the "
-                + "whole table is sent again. Check that node's load and network, or raise ha.replication.max-backlog-mb.");
+                $"Replication of {_table} to {_members[peer].Name} fell more than {_context.Settings.MaxBacklogBytes >> 20} MB behind, "
+                + "so the whole table is sent again. Check that node's load and network, or raise ha.replication.max-backlog-mb.");
         }
 
         Flush();
@@ -100,7 +105,7 @@ public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     /// <param name="subject">The name of the node, frontend or backend concerned.</param>
     protected void ReportBound(string subject, string text)
     {
-        _context.Problems.Raise("table-full", $"{_table}: {subject}", text, lifetime: BoundLifetime);
+        _context.Problems.Raise(ProblemKind, $"{_table}: {subject}", text, lifetime: BoundLifetime);
         if (_boundLoggedAt.TryGetValue(subject, out var loggedAt) && _context.Time.GetElapsedTime(loggedAt) < BoundLifetime)
             return;
 
@@ -171,7 +176,7 @@ public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
             if (bytes.Length <= Outbox.MaxEntryBytes)
                 yield return bytes;
             else
-                Log.Error("An entry of {0} is not replicated: it has {1} bytes, the limit is {2}.", _table, bytes.Length, Outbox.MaxEntryBytes);
+                Log.Error("An entry of {0} is not replicated: {1} bytes, max {2}.", _table, bytes.Length, Outbox.MaxEntryBytes);
         }
     }
 

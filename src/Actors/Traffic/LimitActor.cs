@@ -92,7 +92,12 @@ public sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
                 Context.Parent.Tell(new TrafficMessages.BanClient(network, ban.Time, $"{hit.Frontend}: {hit.Limit.Name}, {hit.Limit.Text}"));
 
             if (_named++ < MostNamed)
-                Log.Warning("Frontend {0}: {1} is over the limit {2}, {3}: {4}", hit.Frontend, hit.Source, hit.Limit.Name, hit.Limit.Text, hit.Limit.ThenText);
+            {
+                Log.Warning(
+                    "Frontend {0}: {1} is over the limit {2}, {3}: {4}",
+                    hit.Frontend, hit.Source, hit.Limit.Name, hit.Limit.Text, hit.Limit.ThenText);
+            }
+
             var count = _over[(hit.Frontend, hit.Limit.Name)] = _over.GetValueOrDefault((hit.Frontend, hit.Limit.Name)) + 1;
             if (count == 1)
                 Tell(hit.Frontend, $"a client is over the limit {hit.Limit.Name}, {hit.Limit.Text}: {hit.Limit.ThenText}");

@@ -34,7 +34,8 @@ public sealed class StickTableActor : ReplicatedTableActor<StickEntry>
     {
         (_dataPlane, _time, _interval) = (dataPlane, context.Time, interval);
 
-        Receive<AdminMessages.GetStickTables>(_ => Sender.Tell(new AdminMessages.StickTables([.. dataPlane.StickTables().Select(StickWords.Row)])));
+        Receive<AdminMessages.GetStickTables>(_ =>
+            Sender.Tell(new AdminMessages.StickTables([.. dataPlane.StickTables().Select(StickWords.Row)])));
         Receive<AdminMessages.GetStickEntries>(List);
         Receive<Tick>(_ => Share());
         Receive<CheckSizes>(_ => ReportFullTables());
@@ -85,8 +86,8 @@ public sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         {
             ReportBound(
                 table.Backend,
-                $"The stick table of backend {table.Backend} has reached its size of {table.Settings.Size}, so the oldest entries are evicted "
-                + $"before they expire. Raise ha.backends.{table.Backend}.stick-table.size or lower its expire.");
+                $"The stick table of backend {table.Backend} has reached its size of {table.Settings.Size}, so the oldest entries are "
+                + $"evicted before they expire. Raise ha.backends.{table.Backend}.stick-table.size or lower its expire.");
         }
     }
 

@@ -74,14 +74,20 @@ public sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.Tr
 
         Merge(reports);
         Publish(reports);
-        Context.Parent.Tell(new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before) { CountsBefore = _totals.CountsBefore });
+        Context.Parent.Tell(
+            new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before) { CountsBefore = _totals.CountsBefore });
     }
 
     // Split before unused servers are omitted. Otherwise a server could move between pieces and be missing from both for a moment.
-    private IEnumerable<ClusterMessages.TrafficReport> Reports(string backend, IReadOnlyCollection<ClusterMessages.ServerSessions> entries) =>
+    private IEnumerable<ClusterMessages.TrafficReport> Reports(
+        string backend, IReadOnlyCollection<ClusterMessages.ServerSessions> entries) =>
         from piece in ClusterMessages.Piece.Of(entries, ServersPerReport)
         let used = TrafficEntries.WorthTelling(backend, piece.Entries)
-        select new ClusterMessages.TrafficReport(_context.Node, _incarnation, _version, backend, used) { Piece = piece.Piece, Began = _began };
+        select new ClusterMessages.TrafficReport(_context.Node, _incarnation, _version, backend, used)
+        {
+            Piece = piece.Piece,
+            Began = _began,
+        };
 
     private sealed class Tick : INodeMessage
     {

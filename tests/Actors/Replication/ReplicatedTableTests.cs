@@ -35,7 +35,8 @@ public sealed class ReplicatedTableTests : ActorTest
             Latency = int.MaxValue,
             Counts = [.. counts],
         };
-        var report = new ClusterMessages.TrafficReport(name, 1, 1, name, [.. Enumerable.Repeat(server, TrafficTotalsActor.ServersPerReport)]);
+        var report = new ClusterMessages.TrafficReport(
+            name, 1, 1, name, [.. Enumerable.Repeat(server, TrafficTotalsActor.ServersPerReport)]);
 
         Assert.InRange(EntryCodec<ClusterMessages.TrafficReport>.Encode(report).Length, 1, Outbox.MaxEntryBytes);
     }
@@ -64,6 +65,10 @@ public sealed class ReplicatedTableTests : ActorTest
         Assert.Contains("ha.replication.max-bans", refused.Text);
         Assert.Contains("ha.replication.max-bans", Assert.Single(Services.Problems.Current).Text);
         Assert.True(Ban(bans, "192.0.2.1/32").Accepted);
+
+        // A reload replaces the actor.
+        Assert.True(Ban(StartBans(maxBans: 3), "192.0.2.2/32").Accepted);
+        Assert.Empty(Services.Problems.Current);
     }
 
     [Fact]
@@ -95,7 +100,8 @@ public sealed class ReplicatedTableTests : ActorTest
     [Fact]
     public void Full_limit_is_reported()
     {
-        var limit = new LimitSettings("r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
+        var limit = new LimitSettings(
+            "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
         var table = DataPlane.Guard.Renew("www", [limit with { Size = 64 }]).Single();
         for (var i = 0u; i < 200; i++)
             table.Count(new LimitSource(i, 0), Environment.TickCount64, 1);
@@ -126,7 +132,7 @@ public sealed class ReplicatedTableTests : ActorTest
     }
 
     private IActorRef StartBans(int maxBans) => Start(
-        BanActor.Props(Replication with { Settings = new ReplicationSettings { MaxBans = maxBans } }, Services.Bans, DataPlane.Guard.Bans, null));
+        BanActor.Props(Replication with { Settings = new() { MaxBans = maxBans } }, Services.Bans, DataPlane.Guard.Bans, null));
 
     private AdminMessages.ChangeResult Ban(IActorRef bans, string network)
     {

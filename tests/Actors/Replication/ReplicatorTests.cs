@@ -15,7 +15,8 @@ public sealed class ReplicatorTests
         for (var i = 0; i < 100; i++)
             cluster.Step();
 
-        Assert.Equal([("h2", "new\n"), ("h3", "new\n")], cluster.Sent.Select(sent => (sent.To, Encoding.UTF8.GetString(sent.Page.Entries.Span))));
+        Assert.Equal(
+            [("h2", "new\n"), ("h3", "new\n")], cluster.Sent.Select(sent => (sent.To, Encoding.UTF8.GetString(sent.Page.Entries.Span))));
         Assert.All(cluster.Nodes.Values, node => Assert.True(node.Replicator.IsIdle));
     }
 

@@ -43,7 +43,8 @@ internal sealed class SimulatedCluster
     public void RestartProcess(string node) => Replace(node, NewNode([], Nodes[node].Incarnation + 1));
 
     /// <summary>Only the actor restarts, which the cluster membership does not show.</summary>
-    public void RestartActor(string node, bool keepsTable) => Replace(node, NewNode(keepsTable ? Nodes[node].Table : [], Nodes[node].Incarnation));
+    public void RestartActor(string node, bool keepsTable) =>
+        Replace(node, NewNode(keepsTable ? Nodes[node].Table : [], Nodes[node].Incarnation));
 
     public void Remove(string node)
     {
@@ -137,7 +138,9 @@ internal sealed class SimulatedCluster
     }
 
     private Node NewNode(HashSet<string> table, long incarnation) => new(
-        table, incarnation, new Replicator(_random.NextInt64(1, 1L << 62), () => [.. table.Select(Encoding.UTF8.GetBytes)], _maxBacklogBytes));
+        table,
+        incarnation,
+        new Replicator(_random.NextInt64(1, 1L << 62), () => [.. table.Select(Encoding.UTF8.GetBytes)], _maxBacklogBytes));
 
     public sealed record Node(HashSet<string> Table, long Incarnation, Replicator Replicator);
 }

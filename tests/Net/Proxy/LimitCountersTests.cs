@@ -160,13 +160,25 @@ public sealed class LimitCountersTests
     public void Counts_of_a_limit_with_another_period_are_not_merged()
     {
         var (here, same, other) = (new ClientGuard(), new ClientGuard(), new ClientGuard());
-        here.Renew("www", [Rate]).Single().Count(new LimitSource(Client, 0), Environment.TickCount64, 1);
-        same.Renew("www", [Rate with { Most = 100 }]);
+        here.Renew("www", [Rate with { Period = TimeSpan.FromMinutes(30) }]).Single()
+            .Count(new LimitSource(Client, 0), Environment.TickCount64, 1);
+        same.Renew("www", [Rate with { Period = TimeSpan.FromMinutes(30), Most = 100 }]);
         other.Renew("www", [Rate with { Period = TimeSpan.FromHours(1) }]);
 
         var batch = Assert.Single(here.TakeChangedCounts());
 
         Assert.Equal((true, false), (same.TryMergeCounts(batch), other.TryMergeCounts(batch)));
+    }
+
+    [Fact]
+    public void Rates_survive_a_reload_that_changes_the_size()
+    {
+        var (guard, limit, source) = (new ClientGuard(), Rate with { Period = TimeSpan.FromHours(1) }, new LimitSource(Client, 0));
+        guard.Renew("www", [limit]).Single().Count(source, Environment.TickCount64, 4);
+
+        var resized = guard.Renew("www", [limit with { Size = 100_000 }]).Single();
+
+        Assert.True(resized.IsOver(source, Environment.TickCount64));
     }
 
     [Fact]

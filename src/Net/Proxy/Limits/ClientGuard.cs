@@ -120,8 +120,9 @@ public sealed class ClientGuard
         lock (_lock)
         {
             var former = _limits.GetValueOrDefault(frontend, []);
-            var tables = limits.Select(limit => new LimitTable(frontend, limit, _news, former.FirstOrDefault(table => table.Settings.Name == limit.Name))).ToImmutableArray();
-            return _limits[frontend] = tables;
+            var tables = limits.Select(limit =>
+                new LimitTable(frontend, limit, _news, former.FirstOrDefault(table => table.Settings.Name == limit.Name)));
+            return _limits[frontend] = [.. tables];
         }
     }
 

@@ -91,6 +91,13 @@ internal sealed class LimitCounters
             _remote.Merge(source, new NodeCount(batch.Origin, batch.Window, batch.Version, span), now);
     }
 
+    /// <summary>Takes over the rates of a table of another size, before loops use this one. They count like those of a peer.</summary>
+    public void CopyFrom(LimitCounters former, long now)
+    {
+        foreach (var batch in former.ReadAll(() => now))
+            Merge(batch, now);
+    }
+
     /// <summary>Frees the memory of expired counts. Cheap enough to call often.</summary>
     public void Sweep(long now)
     {
@@ -148,7 +155,8 @@ internal sealed class LimitCounters
 
     private IEnumerable<LimitCountBatch> Batches(IEnumerable<(UInt128 Source, NodeCount Count)> counts, Func<long> clock) =>
         from chunk in counts.Chunk(LimitCountBatch.MaxRecords)
-        from same in chunk.GroupBy(each => (each.Count.Origin, each.Count.Window, each.Count.Version), each => (each.Source, each.Count.Span))
+        from same in chunk.GroupBy(
+            each => (each.Count.Origin, each.Count.Window, each.Count.Version), each => (each.Source, each.Count.Span))
         select new LimitCountBatch(
             _frontend, _limit, Rule, same.Key.Origin, same.Key.Window, same.Key.Version, LimitCountBatch.Pack([.. same], clock()));
 }

@@ -29,6 +29,8 @@ internal sealed class LimitTable
         Key = new RequestKey(settings.Key.On, settings.Key.Name);
         _refused = former?.Refused ?? 0;
         Counters = former is not null && former.Suits(settings) ? former.Counters : new LimitCounters(frontend, settings);
+        if (former is not null && former.Counters != Counters && former.Counters.Rule == Counters.Rule)
+            Counters.CopyFrom(former.Counters, Environment.TickCount64);
         _pause = settings.Then is LimitAction.Ban ? PauseOfBans
             : settings.Count == LimitCount.OpenConnections ? PauseOfConnections
             : Math.Max((long)settings.Period.TotalMilliseconds, ShortestPause);

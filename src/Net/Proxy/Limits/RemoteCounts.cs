@@ -21,7 +21,8 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
     private long _evictions;
 
     /// <summary>All counts. The table may change during the enumeration.</summary>
-    public IEnumerable<(UInt128 Source, NodeCount Count)> All => _sources.SelectMany(each => each.Value, (each, count) => (each.Key, count));
+    public IEnumerable<(UInt128 Source, NodeCount Count)> All =>
+        _sources.SelectMany(each => each.Value, (each, count) => (each.Key, count));
 
     /// <summary>Returns how many sources were evicted since the last call.</summary>
     public long TakeEvictions() => Interlocked.Exchange(ref _evictions, 0);
@@ -72,7 +73,8 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
     private void Evict(long now)
     {
         RemoveExpired(now);
-        var lowest = _sources.Select(each => (Source: each.Key, Sum: Sum(each.Value, now))).OrderBy(each => each.Sum).Take(_size - maxSources);
+        var lowest = _sources.Select(each => (Source: each.Key, Sum: Sum(each.Value, now)))
+            .OrderBy(each => each.Sum).Take(_size - maxSources);
         foreach (var (source, sum) in lowest.ToList())
         {
             Remove(source);
