@@ -3,6 +3,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Events;
 using HaActors.Actors.Guardian;
 using HaActors.Actors.Health;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Replication;
 using HaActors.Actors.Tls;
@@ -65,7 +66,7 @@ internal static class NodeActors
 
         yield return new ChildSpec("gossip", Lifetime.Topology, settings => GossipActor.Props(settings, services, timings))
             .Critical()
-            .Answers<IPictureQuery>()
+            .Receives<OperatorIntent>()
             .Receives<NodeView>()
             .Receives<GossipMessages.NodeGone>()
             .Receives<GossipMessages.NodeStops>()
@@ -101,8 +102,22 @@ internal static class NodeActors
             .Receives<TrafficMessages.AllCountersRead>()
             .Receives<TrafficMessages.ClusterTraffic>();
 
-        yield return new ChildSpec("traffic-gossip", Lifetime.Revision, settings => TrafficGossipActor.Props(settings, services, timings))
-            .Answers<IOverrideQuery>()
+        yield return new ChildSpec(
+                "intent", Lifetime.Node, settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
+            .Critical()
+            .Answers<IntentMessages.Write>()
+            .Receives<IntentMessages.Import>()
+            .Receives<ClusterPicture>();
+
+        yield return new ChildSpec("commands", Lifetime.Node, _ => CommandActor.Props(active, services.Intent, timings))
+            .Answers<IIntentQuery>()
+            .Receives<ClusterMessages.PinVip>()
+            .Receives<ClusterMessages.UnpinVip>()
+            .Receives<ClusterMessages.DrainNode>()
+            .Receives<ClusterPicture>();
+
+        yield return new ChildSpec(
+                "traffic-gossip", Lifetime.Node, settings => LegacyIntentActor.Props(settings.Node.Name, services.Intent, services.Time))
             .Receives<ClusterPicture>();
 
         yield return new ChildSpec(
@@ -179,5 +194,5 @@ internal static class NodeActors
     /// <summary>
     /// True if a message is delivered even though a reload is stopping its sender, because the sender's successor will not repeat it.
     /// </summary>
-    public static bool IsSentOnce(object message) => message is VipMessages.VipRemarked or TrafficMessages.FrontendRemarked or OverrideTable;
+    public static bool IsSentOnce(object message) => message is VipMessages.VipRemarked or TrafficMessages.FrontendRemarked;
 }

@@ -1,6 +1,7 @@
 using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Health;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Monitoring;
 using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
@@ -59,8 +60,11 @@ public sealed record NodeServices(
     /// <summary>When this process began to count, milliseconds since 1970.</summary>
     public long Began { get; } = Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>One per process.</summary>
-    public OverrideMemory Overrides { get; init; } = new();
+    /// <summary>What operators have commanded.</summary>
+    public IntentMemory Intent { get; init; } = new();
+
+    /// <summary>The states and weights that operators have given to servers and frontends.</summary>
+    public OverrideMemory Overrides => Intent.Overrides;
 
     /// <summary>Where bans are kept for the next start; null: nowhere.</summary>
     public IBanStore? BanStore { get; init; }

@@ -20,7 +20,12 @@ public sealed record NodeTimings
     /// <summary>How long a node without a plan waits before it takes part with its fallback ranking.</summary>
     public TimeSpan FallbackAfter { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a Master that is no longer first waits to be relieved by the first before it asks for its own rank only.</summary>
+    /// <summary>
+    /// How long a node may be cut off from the majority and still win its addresses back. After that the successors have the clients.
+    /// </summary>
+    public TimeSpan CutOffAfter { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Timeout for each step of a handover. An unhealthy owner gives its address up without a handover after this time.</summary>
     public TimeSpan HandOverLimit { get; init; } = TimeSpan.FromSeconds(4);
 
     /// <summary>
@@ -28,6 +33,9 @@ public sealed record NodeTimings
     /// <c>acceptable-pause</c> and <c>down-after</c>, by default 5.5 s with a heartbeat; the operator's command waits for 10 s.
     /// </summary>
     public TimeSpan MoveTimeout { get; init; } = TimeSpan.FromSeconds(9);
+
+    /// <summary>How long a command waits for the other nodes to confirm it, and the delay before a failed save is repeated.</summary>
+    public TimeSpan IntentWriteTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How long entries of stick tables are collected before they are told to the other nodes.</summary>
     public TimeSpan StickInterval { get; init; } = TimeSpan.FromMilliseconds(250);

@@ -4,6 +4,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Host.Config;
 using HaActors.Host.Logging;
 using HaActors.Host.Peers;
+using HaActors.Host.State;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Handover;
 using HaActors.Net.Health;
@@ -89,6 +90,7 @@ internal static class NodeCommand
                 Problems = problems,
                 Wire = wire,
                 BanStore = banFile,
+                Intent = IntentFile.Open(reloader.Current.Cluster.Name, problems),
             };
             foreach (var ban in banFile?.Read() ?? [])
                 services.Bans.Take(ban, dataPlane.Guard.Bans, DateTimeOffset.UtcNow);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
@@ -83,10 +84,10 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Starts one more node, which joins.</summary>
     /// <param name="backend">As this node has it; null: as all.</param>
-    public void Start(string name, BackendSettings? backend = null)
+    public void Start(string name, BackendSettings? backend = null, OperatorIntent? intent = null)
     {
         var seed = _nodes.Values.First().Address;
-        _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, backend ?? Backend, CanBeCut, IsAuthenticated(name));
+        _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, backend ?? Backend, CanBeCut, IsAuthenticated(name), intent);
         _nodes[name].Join(seed);
     }
 

@@ -5,6 +5,7 @@ using Akka.Remote;
 using Akka.Remote.Transport;
 using HaActors.Actors;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Intent;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
@@ -37,9 +38,11 @@ public sealed class TestNode
 
     public Address Address { get; }
 
+    public required IntentMemory Intent { get; init; }
+
     public static TestNode Start(
         string name, int port, FakeLan lan, ImmutableArray<VipSettings> vips, PlacementSettings placement, BackendSettings backend,
-        bool canBeCut = false, bool isAuthenticated = false)
+        bool canBeCut = false, bool isAuthenticated = false, OperatorIntent? intent = null)
     {
         var configuration = ConfigurationFactory.ParseString(Configuration(name, port));
         var system = ActorSystem.Create("ha", canBeCut ? ConfigurationFactory.ParseString(Cuttable).WithFallback(configuration) : configuration);
@@ -52,6 +55,7 @@ public sealed class TestNode
         {
             IsClusterAuthenticated = isAuthenticated,
         };
+        services.Intent.Current = intent ?? OperatorIntent.Empty;
         var timings = new NodeTimings
         {
             ReportInterval = TimeSpan.FromMilliseconds(250),
@@ -65,7 +69,7 @@ public sealed class TestNode
             ReleaseTimeout = TestCluster.Patience,
         };
         var guardian = system.ActorOf(NodeGuardian.Props(new SettingsInForce(Samples.Settings(name, vips) with { Placement = placement, Backends = [backend] }), services, timings), "ha");
-        return new TestNode(name, system, guardian, engine, dataPlane, handover, probes);
+        return new TestNode(name, system, guardian, engine, dataPlane, handover, probes) { Intent = services.Intent };
     }
 
     /// <summary>What planned moves of a VIP asked of the system, in order.</summary>
@@ -102,8 +106,9 @@ public sealed class TestNode
           }
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
           cluster {
-            roles = ["ha-node-{{name}}"]
+            roles = ["ha-node-{{name}}", "ha-intent"]
             app-version = "{{NodeView.ProtocolVersion}}"
+            {{IntentActor.ReplicatorSettings}}
             downing-provider-class = "HaActors.Actors.Cluster.Downing, HaActors.Actors"
             split-brain-resolver { active-strategy = keep-majority, stable-after = 1s }
             failure-detector { heartbeat-interval = 200ms, acceptable-heartbeat-pause = 2s }

@@ -45,7 +45,7 @@ public static class ClusterTables
                 cause is null ? lack ?? "" : lack is null ? cause : $"{cause}; here: {lack}")
             {
                 Link = vip.VirtualMac is { } virtualMac ? $"{virtualMac.Link} {vip.RouterMac}" : vip.Interface,
-                Pin = picture?.Plan.Pins.GetValueOrDefault(vip.Name) ?? "",
+                Pin = picture?.Pins.GetValueOrDefault(vip.Name) ?? "",
                 Slots = string.Join(' ', shares.Where(share => share.Slots > 0).Select(share => $"{share.Node}:{share.Slots}")),
                 Connections = string.Join(' ', shares.Where(share => share.Slots > 0 || share.Connections > 0).Select(share => $"{share.Node}:{share.Connections}")),
             };
@@ -151,7 +151,7 @@ public static class ClusterTables
             Words.Of(MemberStatus.Down),
             last?.Weight ?? 0,
             0,
-            picture.Plan.Drains.Contains(lost.Node),
+            picture.Drains.Contains(lost.Node),
             0,
             last?.Load?.BytesIn ?? 0,
             last?.Load?.BytesOut ?? 0,
@@ -176,7 +176,7 @@ public static class ClusterTables
             status,
             weight,
             vips,
-            report?.Drained == true || picture?.Plan.Drains.Contains(name) == true,
+            report?.Drained == true || picture?.Drains.Contains(name) == true,
             report?.Load?.Sessions ?? 0,
             report?.Load?.BytesIn ?? 0,
             report?.Load?.BytesOut ?? 0,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 
 namespace HaActors.Actors.Cluster;
@@ -24,6 +25,15 @@ public sealed record ClusterPicture(
 
     /// <summary>When this node heard each report, by <see cref="TimeProvider.GetTimestamp"/>.</summary>
     public ImmutableDictionary<string, long> HeardAt { get; init; } = ImmutableDictionary<string, long>.Empty;
+
+    /// <summary>What operators have commanded.</summary>
+    public OperatorIntent Intent { get; init; } = OperatorIntent.Empty;
+
+    /// <summary>The drains that the plan follows or, without a plan, that the next one will follow.</summary>
+    public ImmutableSortedSet<string> Drains => Plan.Epoch > 0 ? Plan.Drains : Intent.Drains;
+
+    /// <summary>As <see cref="Drains"/>: node by VIP.</summary>
+    public ImmutableSortedDictionary<string, string> Pins => Plan.Epoch > 0 ? Plan.Pins : Intent.Pins;
 
     /// <summary>Nodes that were members.</summary>
     public AbsenceTable Absent { get; init; } = AbsenceTable.Empty;
@@ -127,7 +137,7 @@ public sealed record ClusterPicture(
         (Reports.TryGetValue(node, out var report) && report.Drained) || (View.Nodes.TryGetValue(node, out var member) && member.IsLeaving);
 
     /// <summary>Whether the node is to have no VIPs, as it is drained by an operator or stops.</summary>
-    public bool IsWithdrawn(string node) => Plan.Drains.Contains(node) || IsStopping(node);
+    public bool IsWithdrawn(string node) => Drains.Contains(node) || IsStopping(node);
 
     /// <summary>
     /// Whether every member in reach has reported and none knows a newer plan: then nothing is missing to plan, or to act on the plan.

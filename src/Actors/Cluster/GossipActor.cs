@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 
 namespace HaActors.Actors.Cluster;
@@ -27,6 +28,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private readonly NewsFilter<HealthMessages.BackendChanged> _verdicts = new(backend => backend.Backend, (before, now) => now.SaysAs(before));
     private readonly Dictionary<string, IActorRef> _speakers = [];      // whom each node's last report came from
     private ClusterPicture? _shown;
+    private Plan _offered = Plan.None;      // the latest plan that the majority's leader has not endorsed yet
     private int _quietRounds;
     private long _version;
 
@@ -35,19 +37,24 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         (_services, _timings, _facts) = (services, timings, LocalFacts.Initial(settings));
         var self = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress;
         _incarnation = self.Uid;
-        _picture = ClusterPicture.Empty(self.Address) with { Plan = services.Memory.Last, Absent = services.Memory.Absent };
+        _picture = ClusterPicture.Empty(self.Address) with
+        {
+            Plan = services.Memory.Incarnation == _incarnation ? services.Memory.Last : Plan.None,
+            Absent = services.Memory.Absent.With(services.Intent.Current.Forgotten),
+            Intent = services.Intent.Current,
+        };
 
         Receive<NodeView>(ViewChanged);
         Receive<ClusterMessages.NodeReport>(ReportArrived);
         Receive<ClusterMessages.HealthReport>(HealthArrived);
         Receive<GossipMessages.PlanMade>(made => PlanMadeHere(made.Plan));
-        Receive<Plan>(Adopt);
+        Receive<Plan>(OnPlanOffered);
+        Receive<OperatorIntent>(OnIntentChanged);
         Receive<VipMessages.VipStateChanged>(changed => Learn(_facts with { Vips = _facts.Vips.SetItem(changed.Vip, changed) }));
         Receive<HealthMessages.BackendChanged>(BackendChanged);
         Receive<TrafficMessages.NodeTraffic>(traffic => _facts = _facts with { Traffic = traffic });
         Receive<TrackMessages.TrackChanged>(changed => Learn(_facts with { Tracks = _facts.Tracks.SetItem(changed.State.Name, changed.State) }));
         Receive<GossipMessages.NodeGone>(NodeGone);
-        Receive<AdminMessages.ForgetNode>(forget => Sender.Tell(Forget(forget.Node)));
         Receive<GossipMessages.NodeStops>(_ => Learn(_facts with { Drained = true }));
         // Clients wait for others to know.
         Receive<SpreadMessages.SeatsChanged>(_ => Report());
@@ -79,7 +86,10 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private void ViewChanged(NodeView view)
     {
         var (known, wasIn) = (_picture.View.Nodes, _picture.View.SelfIsUp);
+        if (!Equals(view.Leader, _picture.View.Leader))
+            ReportSoon();
         Merge(_picture.With(view));
+        AdoptIfEndorsed();
         foreach (var node in view.Nodes.Values.Where(node => node.IsUp && !node.Address.Equals(view.Self)))
         {
             var isNew = !known.TryGetValue(node.Name, out var before) || !before.IsUp || before.Incarnation != node.Incarnation;
@@ -117,6 +127,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         if (report.CatalogHash != before?.CatalogHash)
             ReportSoon();
 
+        AdoptIfEndorsed();
         if (report.Absent is { } absent)
             Remember(_picture.Absent.With(absent));
 
@@ -148,15 +159,11 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
             _log.Warning("{0} at {1} is down; node show has it until it is back, or until node forget", gone.Node, gone.Address);
     }
 
-    private AdminMessages.ChangeResult Forget(string node)
+    private void OnIntentChanged(OperatorIntent intent)
     {
-        if (_picture.View.Nodes.ContainsKey(node))
-            return new AdminMessages.ChangeResult(false, $"{node} is a member of the cluster: stop it first");
-        if (AbsentNodes.Of(_facts.Settings, _picture).FirstOrDefault(lost => lost.Node == node) is not { } entry)
-            return new AdminMessages.ChangeResult(false, $"no node {node} is down");
-
-        Remember(_picture.Absent.Saying(node, entry.Address, true, _services.Time.GetUtcNow()));
-        return new AdminMessages.ChangeResult(true, $"{node} is forgotten");
+        ShowNews(_picture with { Intent = intent });
+        Remember(_picture.Absent.With(intent.Forgotten));
+        ReportSoon();
     }
 
     private void Remember(AbsenceTable absent)
@@ -186,13 +193,27 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
             Context.OnNode(peer).Tell(plan);
     }
 
+    private void OnPlanOffered(Plan plan)
+    {
+        if (Quorum.Endorses(_picture, plan))
+            Adopt(plan);
+        else
+            _offered = plan;
+    }
+
+    private void AdoptIfEndorsed()
+    {
+        if (_offered.Supersedes(_picture.Plan) && Quorum.Endorses(_picture, _offered))
+            Adopt(_offered);
+    }
+
     private void Adopt(Plan plan)
     {
         if (!plan.Supersedes(_picture.Plan))
             return;
 
         _log.Info("Plan {0} by {1} is in force", plan.Epoch, plan.Leader);
-        _services.Memory.Last = plan;
+        (_services.Memory.Last, _services.Memory.Incarnation) = (plan, _incarnation);
         Merge(_picture.With(plan));
         ReportSoon();
     }
@@ -276,6 +297,8 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         return _services.LocalStatus.AddTo(report, _facts.Settings, _picture) with
         {
             Absent = _picture.Absent.Entries.IsEmpty ? null : [.. _picture.Absent.Entries.Values],
+            Leader = _picture.View.Leader?.ToString() ?? "",
+            IntentDigest = _picture.Intent.Digest,
             Foreign = _facts.Foreign(_services.Outside.Vacant),
             Seats = _services.Spread.Seats is { IsEmpty: false } seats ? seats : null,
             Kept = [.. _services.Moves.Kept],

@@ -16,10 +16,16 @@ public sealed record NodeView(
     /// <summary>Prefix of the member role that carries the node's name, as in <c>ha-node-h1</c>.</summary>
     public const string RolePrefix = "ha-node-";
 
+    /// <summary>Role of the members that replicate operator intent. Release 0.1 does not have it.</summary>
+    public const string IntentRole = "ha-intent";
+
     /// <summary>The version of the cluster protocol, announced as <c>akka.cluster.app-version</c>. Release 0.1 announces 0.1.0.</summary>
     public const string ProtocolVersion = "0.2.0";
 
     private static readonly AppVersion FirstReplicatingVersion = AppVersion.Create("0.2.0");
+
+    /// <summary>True if the leader runs release 0.1.</summary>
+    public bool HasLegacyLeader => Nodes.Values.Any(node => node.IsLegacy && node.Address.Equals(Leader));
 
     /// <summary>Whether this node is the one that plans.</summary>
     public bool IsLeader => Leader is not null && Leader.Equals(Self);

@@ -7,4 +7,8 @@ internal static class Peers
 {
     public static ActorSelection OnNode(this IUntypedActorContext context, Address node) => context.ActorSelection(
         context.Self.Path.Elements.Aggregate((ActorPath)new RootActorPath(node), (path, name) => path / name));
+
+    /// <summary>Selects, on another node, the counterpart of a sibling of this actor.</summary>
+    public static ActorSelection SiblingOnNode(this IUntypedActorContext context, Address node, string sibling) =>
+        context.ActorSelection((context.Self.Path.Parent / sibling).ToStringWithAddress(node));
 }

@@ -27,6 +27,7 @@ public static class PlacementPlanner
         var plan = new Plan(input.Last.Epoch + 1, input.Leader, rankings, input.Pins)
         {
             Drains = input.Drains,
+            Members = input.Nodes.Select(node => node.Name).ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = input.Last == Plan.None ? input.Now.ToUnixTimeSeconds() : input.Last.Origin,
         };
         return new PlanDecision(plan.SamePlacement(input.Last) ? input.Last : KeepReasons(plan, input.Last), moves, deferred);

@@ -9,15 +9,21 @@ namespace HaActors.Actors.Cluster;
 /// <param name="Epoch">Counts the plans of a cluster, from 1.</param>
 /// <param name="Leader">Cluster address of the node that made it.</param>
 /// <param name="Rankings">By VIP name.</param>
-/// <param name="Pins">VIPs that an operator bound to a node, by VIP name; kept while the node is away.</param>
+/// <param name="Pins">The pins that the plan follows, by VIP name. A copy of the operator intent.</param>
 public sealed record Plan(
     long Epoch,
     string Leader,
     ImmutableSortedDictionary<string, VipRanking> Rankings,
     ImmutableSortedDictionary<string, string> Pins) : IClusterMessage
 {
-    /// <summary>Nodes that an operator wants empty; kept over restarts of the node and changes of the leader, until <c>node undrain</c>.</summary>
+    /// <summary>The drains that the plan follows. A copy of the operator intent.</summary>
     public ImmutableSortedSet<string> Drains { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
+    /// <summary>The nodes that the planner considered. Null in a plan of release 0.1.</summary>
+    public ImmutableSortedSet<string>? Members { get; init; }
+
+    /// <summary>True if release 0.1 made the plan. That release keeps drains and pins only in its plans.</summary>
+    public bool IsLegacy => Epoch > 0 && Members is null;
 
     /// <summary>When the first plan of this cluster was made, seconds since 1970; 0: by a node of an earlier version, or no plan.</summary>
     public long Origin { get; init; }
@@ -32,6 +38,9 @@ public sealed record Plan(
         ImmutableSortedDictionary.Create<string, VipRanking>(StringComparer.Ordinal),
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
 
+    /// <summary>False if the plan was made while the node was not a member.</summary>
+    public bool Includes(string node) => Members?.Contains(node) ?? true;
+
     /// <summary>Whether this plan takes the place of another.</summary>
     public bool Supersedes(Plan other) => Stamp.IsLaterThan(other.Stamp);
 
@@ -39,6 +48,7 @@ public sealed record Plan(
     public bool SamePlacement(Plan other) =>
         Pins.SequenceEqual(other.Pins)
         && Drains.SetEquals(other.Drains)
+        && (Rankings.IsEmpty || (Members ?? []).SetEquals(other.Members ?? []))
         && Rankings.Count == other.Rankings.Count
         && Rankings.All(pair => other.Rankings.TryGetValue(pair.Key, out var ranking)
             && pair.Value.IsAs(ranking));

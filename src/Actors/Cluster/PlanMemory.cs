@@ -3,20 +3,37 @@ using System.Collections.Immutable;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// The last that this process knew of the cluster. Outlives actor systems: a node that was cut off and starts a new system goes on from it,
-/// so that losing only the cluster network moves no address. Safe from any thread.
+/// The last that this process knew of the cluster. Outlives reloads and actor systems. Safe from any thread.
 /// </summary>
 public sealed class PlanMemory
 {
     private volatile Plan _last = Plan.None;
     private volatile AbsenceTable _absent = AbsenceTable.Empty;
     private volatile ImmutableHashSet<string> _backends = [];
+    private volatile bool _hasServed;
+    private long _incarnation;
 
     /// <summary>The plan; <see cref="Plan.None"/>: none yet in this process.</summary>
     public Plan Last
     {
         get => _last;
         set => _last = value;
+    }
+
+    /// <summary>
+    /// The actor system that adopted <see cref="Last"/>. A later one may join another cluster, and uses the plan only as a fallback.
+    /// </summary>
+    public long Incarnation
+    {
+        get => Volatile.Read(ref _incarnation);
+        set => Volatile.Write(ref _incarnation, value);
+    }
+
+    /// <summary>True once this process has been part of a majority or has had clients.</summary>
+    public bool HasServed
+    {
+        get => _hasServed;
+        set => _hasServed = value;
     }
 
     /// <summary>Nodes that were members.</summary>

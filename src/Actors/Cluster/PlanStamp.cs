@@ -1,9 +1,8 @@
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Which of two plans is in force, the same on every node. A cluster that begins without a plan counts from 1 again, and must not lose to what a
-/// node still remembers of an earlier one, with its drains and pins: so the younger cluster's plan is the later one, then the higher epoch. Of two leaders
-/// with one epoch it is the one whose address sorts higher: any order will do.
+/// Orders plans, the same way on every node: by the start of their series, then by epoch, then by the leader's address. A node brings no
+/// plan into a cluster that it joins, so a later series means that a leader of this cluster began without a plan.
 /// </summary>
 /// <param name="Origin"><see cref="Plan.Origin"/>.</param>
 /// <param name="Epoch">0: no plan.</param>

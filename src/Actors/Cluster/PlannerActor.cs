@@ -8,9 +8,8 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Makes the plans while this node is the cluster's leader, and takes operators' orders on every node: those of other nodes it
-/// passes on to the leader's planner. One per node, created by the guardian, which feeds it pictures and carries its plans to the
-/// gossip actor.
+/// Makes the plans while a majority follows this node as its leader. A plan is derived from the operator intent, the members and the current
+/// owners. One per node, created by the guardian, which feeds it pictures and carries its plans to the gossip actor.
 /// </summary>
 public sealed class PlannerActor : ReceiveActor, IWithTimers
 {
@@ -20,7 +19,6 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
     private const string NoPicture = "this node knows nothing of a cluster yet";
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly PendingOrders _orders = new();
     private readonly NodeTimings _timings;
     private readonly TimeProvider _time;
     private readonly OutsideNodes _outside;
@@ -48,14 +46,10 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
         Receive<SpreadMessages.SlotsDealt>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
         Receive<PlanNow>(_ => Waited());
-        Receive<AdminMessages.MoveVip>(MoveVip);
-        Receive<AdminMessages.ReleaseVip>(ReleaseVip);
-        Receive<AdminMessages.DrainNode>(DrainNode);
-        Receive<ClusterMessages.PinVip>(Pin);
-        Receive<ClusterMessages.UnpinVip>(Unpin);
-        Receive<ClusterMessages.DrainNode>(Drain);
-        Receive<OrderTimedOut>(TimedOut);
-        Receive<RepeatOrders>(_ => TellLeader());
+        // Release 0.1 sends its operators' commands to the leader's planner.
+        Receive<ClusterMessages.PinVip>(Context.Parent.Tell);
+        Receive<ClusterMessages.UnpinVip>(Context.Parent.Tell);
+        Receive<ClusterMessages.DrainNode>(Context.Parent.Tell);
         Receive<AdminMessages.ExplainVip>(explain => Sender.Tell(Explain(explain.Vip)));
         Receive<AdminMessages.WhatIf>(question => Sender.Tell(Imagine(question)));
         Receive<ClusterMessages.Unreadable>(_ => { });
@@ -72,7 +66,7 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
 
     private void PictureChanged(ClusterPicture picture)
     {
-        if (_picture is null || _picture.IsSettled() || !_picture.View.Nodes.Keys.SequenceEqual(picture.View.Nodes.Keys))
+        if (_picture is null || PlanningRules.IsInSync(_picture) || !_picture.View.Nodes.Keys.SequenceEqual(picture.View.Nodes.Keys))
             _unsettledSince = _time.GetTimestamp();
 
         if (_picture is not null)
@@ -86,7 +80,6 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
             _planSince = _time.GetTimestamp();
 
         _picture = picture;
-        AnswerOrders();
         if (!PlanningRules.MayPlan(picture, HasWaited))
         {
             // Whoever becomes leader plans once, in case its predecessor died before it could.
@@ -97,9 +90,14 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
         }
 
         var trigger = TriggerOf(picture);
-        // A plan that lost to one of another leader's at the same time has to be made again, upon the winner.
-        if (trigger == _planned && _result.Stamp == picture.Plan.Stamp)
+        if (picture.Plan.Epoch > 0 && !PlanOrders.Of(picture.Intent).AreFollowedBy(picture.Plan))
         {
+            // An operator is waiting.
+            MakePlan();
+        }
+        else if (trigger == _planned && _result.Stamp == picture.Plan.Stamp)
+        {
+            // Nothing has changed, and no other leader's plan has replaced the last one made here.
             _awaited = null;
             Timers.Cancel(nameof(PlanNow));
         }
@@ -138,13 +136,13 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
         if (_picture is { } picture && PlanningRules.MayPlan(picture, HasWaited))
         {
             Timers.Cancel(nameof(PlanNow));
-            MakePlan(picture, PlanOrders.Of(picture.Plan));
+            MakePlan(picture);
         }
     }
 
-    private void MakePlan(ClusterPicture picture, PlanOrders orders)
+    private void MakePlan(ClusterPicture picture)
     {
-        var input = InputFrom(picture, orders) with { MostMoves = _budget.Left };
+        var input = InputFrom(picture) with { MostMoves = _budget.Left };
         var decision = PlacementPlanner.Decide(input);
         var plan = decision.Plan;
         _result = plan;
@@ -165,7 +163,7 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
         (_planned, _awaited) = (TriggerOf(_picture!), null);
     }
 
-    private string TriggerOf(ClusterPicture picture) => PlanningRules.Trigger(InputFrom(picture, PlanOrders.Of(picture.Plan)), _settings.Revision, _missed);
+    private string TriggerOf(ClusterPicture picture) => PlanningRules.Trigger(InputFrom(picture), _settings.Revision, _missed);
 
     private void Publish(ClusterPicture picture, Plan last, Plan plan)
     {
@@ -192,110 +190,18 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
 
     private TimeSpan MoveInterval => _settings.Placement.MoveInterval;
 
-    private PlannerInput InputFrom(ClusterPicture picture, PlanOrders orders) =>
-        PlanningRules.InputFrom(picture, _settings, orders, _flaps, _time.GetElapsedTime(_planSince) < _timings.HandOverLimit) with { Now = _time.GetUtcNow() };
-
-    private void MoveVip(AdminMessages.MoveVip move) => Pass(
-        move.Vip,
-        picture => PlanningRules.RefuseMove(picture, _settings, move.Vip, move.Node),
-        plan => plan.Pins.GetValueOrDefault(move.Vip) == move.Node,
-        $"{move.Vip} is pinned to {move.Node}",
-        new ClusterMessages.PinVip(move.Vip, move.Node));
-
-    private void ReleaseVip(AdminMessages.ReleaseVip release) => Pass(
-        release.Vip,
-        picture => picture.Plan.Pins.ContainsKey(release.Vip) ? null : $"{release.Vip} is not pinned",
-        plan => !plan.Pins.ContainsKey(release.Vip),
-        $"{release.Vip} is released",
-        new ClusterMessages.UnpinVip(release.Vip));
-
-    private void DrainNode(AdminMessages.DrainNode drain) => Pass(
-        drain.Node,
-        picture => PlanningRules.RefuseDrain(picture, drain.Node, drain.Drain),
-        plan => plan.Drains.Contains(drain.Node) == drain.Drain,
-        $"{drain.Node} is {(drain.Drain ? "drained" : "no longer drained")}",
-        new ClusterMessages.DrainNode(drain.Node, drain.Drain));
-
-    private void Pass(string subject, Func<ClusterPicture, string?> refuse, Func<Plan, bool> isIn, string done, IClusterMessage order)
+    private PlannerInput InputFrom(ClusterPicture picture)
     {
-        if (_picture?.View.Leader is null)
-        {
-            Sender.Tell(new AdminMessages.ChangeResult(false, "the cluster has no leader now, so nobody can plan"));
-        }
-        else if (refuse(_picture) is { } rule)
-        {
-            Sender.Tell(new AdminMessages.ChangeResult(false, rule));
-        }
-        else
-        {
-            _orders.Add(subject, isIn, done, Sender, order);
-            Timers.StartSingleTimer((nameof(OrderTimedOut), subject), new OrderTimedOut(subject), _timings.MoveTimeout);
-            AnswerOrders();
-            TellLeader();
-        }
-    }
-
-    // Again and again: whoever seems to lead may be dead, or not know yet that it leads. An order that is followed changes nothing.
-    private void TellLeader()
-    {
-        if (_picture?.View.Leader is { } leader)
-        {
-            foreach (var order in _orders.Untold)
-                Context.OnNode(leader).Tell(order);
-        }
-
-        if (_orders.Untold.Count == 0)
-            Timers.Cancel(nameof(RepeatOrders));
-        else if (!Timers.IsTimerActive(nameof(RepeatOrders)))
-            Timers.StartPeriodicTimer(nameof(RepeatOrders), RepeatOrders.Instance, _timings.ReportInterval);
-    }
-
-    private void Pin(ClusterMessages.PinVip pin) => Follow(
-        picture => PlanningRules.RefuseMove(picture, _settings, pin.Vip, pin.Node),
-        orders => orders with { Pins = orders.Pins.SetItems(VipUnits.With(pin.Vip, _settings.Vips).Select(vip => KeyValuePair.Create(vip, pin.Node))) });
-
-    private void Unpin(ClusterMessages.UnpinVip unpin) => Follow(_ => null, orders => orders with { Pins = orders.Pins.RemoveRange(VipUnits.With(unpin.Vip, _settings.Vips)) });
-
-    private void Drain(ClusterMessages.DrainNode drain) => Follow(
-        picture => PlanningRules.RefuseDrain(picture, drain.Node, drain.Drain),
-        orders => orders with { Drains = drain.Drain ? orders.Drains.Add(drain.Node) : orders.Drains.Remove(drain.Node) });
-
-    private void Follow(Func<ClusterPicture, string?> refuse, Func<PlanOrders, PlanOrders> change)
-    {
-        if (_picture is { } picture && PlanningRules.MayPlan(picture, HasWaited) && refuse(picture) is null
-            && PlanOrders.Of(picture.Plan) is var orders && change(orders) is var changed && changed != orders)
-        {
-            MakePlan(picture, changed);
-            AnswerOrders();
-        }
-    }
-
-    private void AnswerOrders()
-    {
-        // A node that has just joined may not know the plan yet, and would say done of what is not.
-        if (!_picture!.IsSettled() && !HasWaited)
-            return;
-
-        foreach (var subject in _orders.Answer(_picture!.Plan))
-            Timers.Cancel((nameof(OrderTimedOut), subject));
-    }
-
-    private void TimedOut(OrderTimedOut timeout) =>
-        _orders.Refuse(timeout.Subject, $"the leader made no plan with it within {_timings.MoveTimeout.TotalSeconds:0.#} s");
-
-    private sealed record OrderTimedOut(string Subject) : INodeMessage;
-
-    private sealed class RepeatOrders : INodeMessage
-    {
-        public static readonly RepeatOrders Instance = new();
+        var isMoving = _time.GetElapsedTime(_planSince) < _timings.HandOverLimit;
+        return PlanningRules.InputFrom(picture, _settings, PlanOrders.Of(picture.Intent), _flaps, isMoving) with { Now = _time.GetUtcNow() };
     }
 
     private AdminMessages.ExplainTable Explain(string vip) => _picture is { } picture
-        ? Explanation.Of(vip, InputFrom(picture, PlanOrders.Of(picture.Plan)), SpreadMembers.Counted(vip, picture, _slots.GetValueOrDefault(vip, [])))
+        ? Explanation.Of(vip, InputFrom(picture), SpreadMembers.Counted(vip, picture, _slots.GetValueOrDefault(vip, [])))
         : new AdminMessages.ExplainTable([], NoPicture);
 
     private AdminMessages.WhatIfTable Imagine(AdminMessages.WhatIf question) => _picture is { } picture
-        ? WhatIf.Answer(question.Change, question.Node, InputFrom(picture, PlanOrders.Of(picture.Plan)))
+        ? WhatIf.Answer(question.Change, question.Node, InputFrom(picture))
         : new AdminMessages.WhatIfTable([], NoPicture);
 
     private sealed class PlanNow : INodeMessage

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Actors.Intent;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors.Cluster;
@@ -6,19 +7,21 @@ namespace HaActors.Actors.Cluster;
 /// <summary>Pure decisions around the planner: whether to plan, with what, and which moves to refuse.</summary>
 internal static class PlanningRules
 {
-    /// <summary>
-    /// Whether this node may plan now. A leader that reaches no more than half of the members may be the smaller part of a
-    /// partition, whose plans would outlive it in the nodes' memory.
-    /// </summary>
+    /// <summary>Whether this node may plan now: a majority follows it, and it knows the latest plan and operator intent.</summary>
     /// <param name="waited">True: members that have not reported by now are not waited for.</param>
-    public static bool MayPlan(ClusterPicture picture, bool waited)
-    {
-        var members = picture.View.Nodes.Values.Where(node => node.IsFull).ToList();
-        return picture.View.IsLeader
-            && picture.View.SelfIsUp
-            && members.Count(node => node.Reachable) * 2 > members.Count
-            && (waited || picture.IsSettled());
-    }
+    public static bool MayPlan(ClusterPicture picture, bool waited) =>
+        picture.View.IsLeader
+        && picture.View.SelfIsUp
+        && Quorum.Leader(picture) is not null
+        && !LegacyIntent.NeedsImport(picture.Intent, picture.Plan)
+        && (waited || IsInSync(picture));
+
+    /// <summary>True if the picture is settled and every reachable member reports the same operator intent as this node has.</summary>
+    public static bool IsInSync(ClusterPicture picture) =>
+        picture.IsSettled()
+        && picture.Reports.Values.All(report =>
+            report.IntentDigest is not { } digest || digest == picture.Intent.Digest || !picture.IsHeard(report.Node)
+            || picture.View.Nodes[report.Node].Address.Equals(picture.View.Self));
 
     /// <summary>
     /// Whether nobody is missing and nobody has anything left to say that a plan would heed: then it need not wait for more changes. Without seeds
@@ -109,6 +112,8 @@ internal static class PlanningRules
         var present = nodes.Where(node => node.Reachable && !node.Stopping).Select(node => node.Name).ToHashSet();
         var planned = picture.Plan.Rankings
             .Where(pair => pair.Value.Nodes is [var first, ..] && present.Contains(first))
+            // The plan moves nothing from an owner that was away when it was made.
+            .Where(pair => !picture.Owners().TryGetValue(pair.Key, out var owner) || picture.Plan.Includes(owner))
             .Select(pair => KeyValuePair.Create(pair.Key, pair.Value.Nodes[0]));
         return picture.Owners().SetItems(planned);
     }
@@ -125,12 +130,13 @@ internal static class PlanningRules
             + $"{string.Join('+', node.FailedTracks.Order(StringComparer.Ordinal))},{string.Join('+', node.IdleVips.Order(StringComparer.Ordinal))}"))}"
         + $"|{string.Join(',', input.Restless.Order(StringComparer.Ordinal))}"
         + $"|{input.CatalogHashes}|{string.Join(';', input.Nodes.Select(node => string.Join('+', node.MissingVips.Union(node.Gaps.Keys).Order(StringComparer.Ordinal))))}"
+        + $"|{string.Join(',', input.Drains)}|{string.Join(',', input.Pins)}"
         // Who is alone plans for what it has.
         + (input.IsAlone ? $"|{string.Join(',', input.Owners.Keys.Concat(input.Foreign.Keys).Order(StringComparer.Ordinal))}" : "");
 
     /// <summary>Null: the node can be drained or undrained; else the rule that forbids it.</summary>
     public static string? RefuseDrain(ClusterPicture picture, string node, bool drain) =>
-        picture.View.Nodes.ContainsKey(node) || (!drain && picture.Plan.Drains.Contains(node))
+        picture.View.Nodes.ContainsKey(node) || (!drain && picture.Intent.Drains.Contains(node))
             ? null
             : $"{node} is not a node of the cluster now";
 
@@ -153,7 +159,7 @@ internal static class PlanningRules
         if (!picture.View.Nodes.TryGetValue(node, out var member) || !member.IsFull || !picture.HasReported(member))
             return $"{node} is not a node of the cluster now";
 
-        var target = WithUnknownVipsMissing(NodeOf(picture, member, picture.Plan.Drains), picture, settings);
+        var target = WithUnknownVipsMissing(NodeOf(picture, member, picture.Intent.Drains), picture, settings);
         return target.FitnessFor(setting) > Fitness.Weightless ? $"{node} {target.FaultFor(setting)}" : null;
     }
 }

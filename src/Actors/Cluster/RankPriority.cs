@@ -8,8 +8,8 @@ namespace HaActors.Actors.Cluster;
 /// </summary>
 public static class RankPriority
 {
-    /// <summary>Rank 0 of a plan; 255 is the address owner's (RFC 9568 section 5.2.4).</summary>
-    public const byte HighestPlanned = 254;
+    /// <summary>Rank 0 of a plan.</summary>
+    public const byte HighestPlanned = OwnerPriority.Planned;
 
     /// <summary>Lowest priority that a plan gives.</summary>
     public const byte LowestPlanned = 101;
@@ -21,17 +21,14 @@ public static class RankPriority
     // is 7.8 ms, enough for the advert of the first to stop the second.
     private const int WidestStep = 40;
 
-    /// <summary>Priority of a rank in a plan: 254 and down, never below 101.</summary>
+    /// <summary>Priority of a rank in a plan: 254 for the first, then at most 250, and never below 101.</summary>
     /// <param name="rank">From 0.</param>
     /// <param name="nodes">Length of the ranking.</param>
-    public static byte Planned(int rank, int nodes) => Spread(rank, nodes, HighestPlanned, LowestPlanned);
-
-    /// <summary>
-    /// Priority of a Master that is not first in a plan, while it waits to be relieved: below the first, above all others. With
-    /// more than 77 nodes there is nothing in between, and it is the first's.
-    /// </summary>
-    /// <param name="nodes">Length of the ranking.</param>
-    public static byte Holding(int nodes) => (byte)(HighestPlanned - (Step(nodes, HighestPlanned, LowestPlanned) / 2));
+    public static byte Planned(int rank, int nodes)
+    {
+        var priority = Spread(rank, nodes, HighestPlanned, LowestPlanned);
+        return rank == 0 ? priority : (byte)Math.Max(LowestPlanned, Math.Min(priority, OwnerPriority.MaxBackup + 1 - rank));
+    }
 
     /// <summary>Priority of the only node when it had better not own the VIP: below those that people give their routers.</summary>
     public const byte Spared = RedundancyMachine.LowestPriority;

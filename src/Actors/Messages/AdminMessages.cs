@@ -36,19 +36,19 @@ public static class AdminMessages
     }
 
     /// <summary>Pins a VIP to a node until <c>vip release</c>, or says why not. Answered by <see cref="ChangeResult"/>.</summary>
-    public sealed record MoveVip(string Vip, string Node) : IPlannerQuery;
+    public sealed record MoveVip(string Vip, string Node) : IIntentQuery;
 
     /// <summary>Answer to every order of an operator: done, or refused with the rule.</summary>
     public sealed record ChangeResult(bool Accepted, string Text) : INodeMessage;
 
     /// <summary>Lets the planner place a VIP again, after <see cref="MoveVip"/>. Answered by <see cref="ChangeResult"/>.</summary>
-    public sealed record ReleaseVip(string Vip) : IPlannerQuery;
+    public sealed record ReleaseVip(string Vip) : IIntentQuery;
 
     /// <summary>Empties a node and keeps it empty, or ends that; the node need not be there. Answered by <see cref="ChangeResult"/>.</summary>
-    public sealed record DrainNode(string Node, bool Drain) : IPlannerQuery;
+    public sealed record DrainNode(string Node, bool Drain) : IIntentQuery;
 
     /// <summary>Takes a node that is down off the tables, on all nodes. Answered by <see cref="ChangeResult"/>.</summary>
-    public sealed record ForgetNode(string Node) : IPictureQuery;
+    public sealed record ForgetNode(string Node) : IIntentQuery;
 
     /// <summary>Asks why a VIP is where it is. Answered by <see cref="ExplainTable"/>.</summary>
     public sealed record ExplainVip(string Vip) : IPlannerQuery;
@@ -80,13 +80,13 @@ public static class AdminMessages
     /// <param name="Server">Empty: every server of the backend.</param>
     /// <param name="State">Null: as it is.</param>
     /// <param name="Weight">0-256, -1: as configured; null: as it is.</param>
-    public sealed record SetServer(string Backend, string Server, AdminState? State, int? Weight) : IOverrideQuery;
+    public sealed record SetServer(string Backend, string Server, AdminState? State, int? Weight) : IIntentQuery;
 
     /// <summary>Has a frontend listen or not, on all nodes; its open sessions go on. Answered by <see cref="ChangeResult"/>.</summary>
-    public sealed record SetFrontend(string Frontend, AdminState State) : IOverrideQuery;
+    public sealed record SetFrontend(string Frontend, AdminState State) : IIntentQuery;
 
     /// <summary>Asks what operators last wanted of a frontend. Answered by <see cref="FrontendOrder"/>.</summary>
-    public sealed record GetFrontendOrder(string Frontend) : IOverrideQuery;
+    public sealed record GetFrontendOrder(string Frontend) : IIntentQuery;
 
     /// <summary>Answer to <see cref="GetFrontendOrder"/>; ready where nobody has said anything. Counters tell it later.</summary>
     public sealed record FrontendOrder(AdminState State) : INodeMessage;

@@ -41,6 +41,12 @@ public static class ClusterMessages
         /// <summary><see cref="Plan.Origin"/> of the newest plan that the node knows; 0 from a node of an earlier version.</summary>
         public long PlanOrigin { get; init; }
 
+        /// <summary>Cluster address of the leader in the node's own view. Empty: it has none. Null: release 0.1.</summary>
+        public string? Leader { get; init; }
+
+        /// <summary>Digest of the operator intent that the node has. Null: release 0.1.</summary>
+        public long? IntentDigest { get; init; }
+
         /// <summary>Nodes that were members, so that who comes later learns of them; null: there are none.</summary>
         public ImmutableArray<Absence>? Absent { get; init; }
 

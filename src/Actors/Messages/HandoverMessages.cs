@@ -30,6 +30,9 @@ public static class HandoverMessages
     {
         /// <summary>Takers count from 1.</summary>
         public const long Unasked = 0;
+
+        /// <summary>True if the sender does not own the VIP. Release 0.1 neither sends nor reads it.</summary>
+        public bool IsNotOwner { get; init; }
     }
 
     /// <summary>To everybody: this node has become the owner.</summary>
@@ -49,8 +52,9 @@ public static class HandoverMessages
     /// </param>
     public sealed record PrepareToTake(string Vip, bool AwaitOwner) : INodeMessage;
 
-    /// <summary>Nothing stands in the way of taking the VIP any more.</summary>
-    public sealed record MayTake(string Vip) : INodeMessage;
+    /// <summary>The preparation has ended.</summary>
+    /// <param name="IsAgreed">False if no owner has agreed, so this node must not preempt one.</param>
+    public sealed record MayTake(string Vip, bool IsAgreed = true) : INodeMessage;
 
     /// <summary>
     /// This node is stopping: offers its VIPs to the nodes that come after it; answered by <see cref="Offered"/> when a taker of each is

@@ -12,14 +12,11 @@ public interface ITableQuery : INodeQuery;
 /// <summary>Answered by the planner: who owns a VIP, now and in future.</summary>
 public interface IPlannerQuery : INodeQuery;
 
-/// <summary>Answered by who keeps this node's picture of the cluster.</summary>
-public interface IPictureQuery : INodeQuery;
-
 /// <summary>Answered by this node's traffic supervisor: its open sessions.</summary>
 public interface ISessionQuery : INodeQuery;
 
-/// <summary>Answered by who spreads operators' words on servers and frontends over the nodes.</summary>
-public interface IOverrideQuery : INodeQuery;
+/// <summary>Changes or reads the operator intent. Answered by the command actor.</summary>
+public interface IIntentQuery : INodeQuery;
 
 /// <summary>Answered by who spreads the stick tables.</summary>
 public interface IStickQuery : INodeQuery;

@@ -8,8 +8,8 @@ public static class VipMessages
     /// <summary>This node's place in the ranking of a VIP, as a priority.</summary>
     /// <param name="Priority">Null: the node is not to take part.</param>
     /// <param name="WhileMaster">
-    /// What the node asks for as long as it is Master, so that only the first of the ranking takes the VIP from it, and not another
-    /// one that heard of the plan sooner.
+    /// The priority while this node is Master. For a healthy owner it is an <see cref="OwnerPriority"/>, so that only a prepared handover
+    /// takes the VIP from it.
     /// </param>
     /// <param name="Cause">The plan or the fallback that it follows from.</param>
     public sealed record SetPreference(byte? Priority, byte? WhileMaster, string Cause) : INodeMessage
@@ -22,6 +22,12 @@ public static class VipMessages
 
         /// <summary>Whether the first of the ranking leaves the VIP to its owner for now, which serves it better.</summary>
         public bool MustWait { get; init; }
+
+        /// <summary>For the first of the ranking: the node or foreign router that is reported to own the VIP. Null if none is.</summary>
+        public string? Owner { get; init; }
+
+        /// <summary>True if this node, as Master, falls back to <see cref="Priority"/> when no handover happens in time.</summary>
+        public bool YieldsOnTimeout { get; init; }
 
         /// <summary>Whether both mean the same, whatever they follow from.</summary>
         public bool IsAs(SetPreference? other) => other is not null && other with { Cause = Cause } == this;

@@ -47,6 +47,6 @@ internal static class ObservedOwners
         "",
         "not in this node's configuration")
     {
-        Pin = picture.Plan.Pins.GetValueOrDefault(vip.Name, ""),
+        Pin = picture.Pins.GetValueOrDefault(vip.Name, ""),
     };
 }

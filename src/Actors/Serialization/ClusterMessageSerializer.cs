@@ -40,6 +40,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string PackedPlan = "PL2";
     private const string GetConfigKeys = "GK1";
     private const string ConfigKeys = "CK1";
+    private const string IntentShard = "IS1";
     private const string PinVip = "PV1";
     private const string UnpinVip = "UV1";
     private const string DrainNode = "DN1";
@@ -79,6 +80,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         StatusMessages.ConfigKeys => ConfigKeys,
         ClusterMessages.HealthReport => HealthReport,
         Cluster.Plan => BodyOf(o).IsPacked ? PackedPlan : Plan,
+        Intent.IntentShard => IntentShard,
         ClusterMessages.PinVip => PinVip,
         ClusterMessages.UnpinVip => UnpinVip,
         ClusterMessages.DrainNode => DrainNode,
@@ -108,6 +110,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         StatusMessages.GetConfigKeys request => JsonSerializer.SerializeToUtf8Bytes(request, WireJson.Default.GetConfigKeys),
         StatusMessages.ConfigKeys page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.ConfigKeys),
         ClusterMessages.HealthReport report => JsonSerializer.SerializeToUtf8Bytes(report, WireJson.Default.HealthReport),
+        Intent.IntentShard shard => IntentBody.Write(shard),
         ClusterMessages.PinVip pin => JsonSerializer.SerializeToUtf8Bytes(pin, WireJson.Default.PinVip),
         ClusterMessages.UnpinVip unpin => JsonSerializer.SerializeToUtf8Bytes(unpin, WireJson.Default.UnpinVip),
         EventMessages.EventBatch batch => JsonSerializer.SerializeToUtf8Bytes(batch, WireJson.Default.EventBatch),
@@ -147,6 +150,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             Plan => Read(bytes, manifest, WireJson.Default.PlanBody, body => body.IsWhole) is PlanBody body
                 ? body.ToPlan() ?? Refuse(manifest, "not a plan")
                 : new ClusterMessages.Unreadable(manifest),
+            IntentShard => IntentBody.Read(bytes) ?? RefuseShard(manifest),
             PinVip => Read(bytes, manifest, WireJson.Default.PinVip, _ => true),
             UnpinVip => Read(bytes, manifest, WireJson.Default.UnpinVip, _ => true),
             EventBatch => Read(bytes, manifest, WireJson.Default.EventBatch, batch => HasNoHoles(batch.Events) && batch.Events.All(happened => IsInTime(happened.UnixMs))),
@@ -180,6 +184,13 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             : JsonSerializer.SerializeToUtf8Bytes((ClusterMessages.NodeReport)message, WireJson.Default.NodeReport);
         return plain.Length > LargestPlainBody ? new Body(PackedBytes.Pack(plain), true) : new Body(plain, false);
     });
+
+    // The replicator cannot handle any other type.
+    private Intent.IntentShard RefuseShard(string manifest)
+    {
+        Refuse(manifest, "a part is missing or out of range");
+        return Intent.IntentShard.Empty;
+    }
 
     private object Unpack(byte[] bytes, string manifest, string plain) =>
         PackedBytes.Unpack(bytes, LargestBody) is { } body ? FromBinary(body, plain) : Refuse(manifest, $"damaged, or more than {LargestBody} bytes");
@@ -257,5 +268,6 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
 [JsonSerializable(typeof(HandoverMessages.HandOverReady))]
 [JsonSerializable(typeof(HandoverMessages.VipTaken))]
 [JsonSerializable(typeof(HandoverMessages.KeepingEnded))]
+[JsonSerializable(typeof(Intent.IntentEntry[]))]
 [JsonSerializable(typeof(PlanBody))]
 internal sealed partial class WireJson : JsonSerializerContext;

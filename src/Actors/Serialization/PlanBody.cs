@@ -14,6 +14,9 @@ internal sealed record PlanBody(
 {
     private const int MostNodes = 256;
 
+    /// <summary>See <see cref="Plan.Members"/>.</summary>
+    public string[]? Members { get; init; }
+
     public static PlanBody From(Plan plan)
     {
         var nodes = plan.Rankings.Values.SelectMany(ranking => ranking.Nodes).Distinct().Order(StringComparer.Ordinal).ToArray();
@@ -28,14 +31,17 @@ internal sealed record PlanBody(
             [.. plan.Rankings.Select(pair => new Ranking(pair.Key, [.. pair.Value.Nodes.Select(name => index[name])], pair.Value.Reason, pair.Value.IsRelief, pair.Value.IsSpared))],
             plan.Pins.ToDictionary(),
             [.. plan.Drains],
-            plan.Origin);
+            plan.Origin)
+        {
+            Members = plan.Members?.ToArray(),
+        };
     }
 
     /// <summary>Whether no list has a null in it.</summary>
     [JsonIgnore]
     public bool IsWhole =>
         Nodes.All(name => name is not null) && Vips.All(vip => vip is not null) && Pins.Values.All(node => node is not null)
-        && Drains?.Any(node => node is null) != true;
+        && Drains?.Any(node => node is null) != true && Members?.Any(node => node is null) != true;
 
     /// <summary>Null: an index points outside the table of nodes, a VIP occurs twice, or the epoch is not one of a plan.</summary>
     public Plan? ToPlan()
@@ -57,6 +63,7 @@ internal sealed record PlanBody(
             Pins.ToImmutableSortedDictionary(StringComparer.Ordinal))
         {
             Drains = (Drains ?? []).ToImmutableSortedSet(StringComparer.Ordinal),
+            Members = Members?.ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = Origin,
         };
     }

@@ -4,7 +4,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Traffic;
 
-/// <summary>All that operators said of servers and frontends. Immutable; merging is the same in any order, so every node comes to the same.</summary>
+/// <summary>The states and weights that operators have given to servers and frontends: a view of the operator intent. Immutable.</summary>
 public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, string Name), TrafficOverride> Entries) : INodeMessage
 {
     // More than any cluster has servers; a peer must not fill our memory.
@@ -34,24 +34,9 @@ public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, st
         return changed ? new OverrideTable(merged.ToImmutable()) : this;
     }
 
-    /// <summary>Entries as messages, none too long.</summary>
+    /// <summary>Entries as messages for nodes of release 0.1.</summary>
     public static IEnumerable<ClusterMessages.Overrides> Batches(IEnumerable<TrafficOverride> entries) =>
         entries.Chunk(MostPerMessage).Select(chunk => new ClusterMessages.Overrides([.. chunk]));
-
-    /// <summary>The next word on a thing.</summary>
-    /// <param name="state">Null: as it is.</param>
-    /// <param name="weight">Null: as it is.</param>
-    public TrafficOverride Next(string backend, string name, AdminState? state, int? weight, DateTimeOffset now, string node)
-    {
-        var known = Entries.GetValueOrDefault((backend, name));
-        return new TrafficOverride(
-            backend,
-            name,
-            state is { } said ? said.Word() : known?.State ?? TrafficOverride.NoState,
-            weight ?? known?.Weight ?? TrafficOverride.AsConfigured,
-            Math.Max(now.ToUnixTimeMilliseconds(), (known?.Stamp ?? 0) + 1),
-            node);
-    }
 
     /// <summary>The state in force.</summary>
     /// <param name="isDisabled">By the configuration, which counts until somebody says a state.</param>

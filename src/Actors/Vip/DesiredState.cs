@@ -22,8 +22,11 @@ public sealed record DesiredState
     /// <summary>How far the move to this node is prepared with the present owner.</summary>
     public Preparation Preparation { get; private init; }
 
-    /// <summary>Whether it waits as Master to be relieved by the first of the ranking.</summary>
-    public bool IsHolding { get; private init; }
+    /// <summary>True if this node is Master and gives the VIP up unless a handover happens in time.</summary>
+    public bool IsYieldPending => State == VipState.Master && Preference is { YieldsOnTimeout: true } && !HasYielded;
+
+    /// <summary>True if the last preparation did not lead to a move although the VIP has a known owner.</summary>
+    public bool IsRetryPending => Preparation == Preparation.NotAgreed && Preference?.Owner is not null;
 
     /// <summary>Whether it had no link since it last took part, so that it may not have heard yet who owns the VIP now.</summary>
     public bool WasCutOff { get; private init; }
@@ -37,6 +40,8 @@ public sealed record DesiredState
 
     private bool IsReleased { get; init; }
 
+    private bool HasYielded { get; init; }
+
     // Has been Master in its present place: what it loses after that is lost as any other node would lose it.
     private bool HasRelieved { get; init; }
 
@@ -46,9 +51,10 @@ public sealed record DesiredState
         : (this with
         {
             Preference = preference,
-            // Before the machine has spoken it may be Master.
-            IsHolding = preference.Priority != preference.WhileMaster && State is null or VipState.Master,
-            Preparation = preference.UntilPrepared is null || preference.MustWait ? Preparation.NotAsked : Preparation,
+            HasYielded = HasYielded && preference.YieldsOnTimeout,
+            Preparation = preference.UntilPrepared is null || preference.MustWait || IsOutdatedBy(preference)
+                ? Preparation.NotAsked
+                : Preparation,
             HasRelieved = State == VipState.Master,
         }).Decided();
 
@@ -60,8 +66,7 @@ public sealed record DesiredState
         {
             State = state,
             IsDelayed = isDelayed,
-            // Who comes to own it without being first, because all before it are lost, is no longer the owner of the plan before.
-            IsHolding = IsHolding && state == VipState.Master,
+            HasYielded = HasYielded && state == VipState.Master,
             HasRelieved = HasRelieved || state == VipState.Master,
         };
 
@@ -74,14 +79,27 @@ public sealed record DesiredState
     /// <summary><c>preempt-delay</c> is over.</summary>
     public DesiredState Undelayed() => (this with { IsDelayed = false }).Decided();
 
-    /// <summary>The move to this node is prepared, or takes too long to be.</summary>
-    public DesiredState Prepared() => Preparation == Preparation.Asked ? (this with { Preparation = Preparation.Done }).Decided() : this;
+    /// <summary>The preparation has ended. An agreement counts only if the owner is known: any other could be outside the cluster.</summary>
+    public DesiredState Prepared(bool isAgreed) => Preparation == Preparation.Asked
+        ? (this with { Preparation = isAgreed && Preference?.Owner is not null ? Preparation.Agreed : Preparation.NotAgreed }).Decided()
+        : this;
 
-    /// <summary>Nobody has relieved it in time.</summary>
-    public DesiredState Unrelieved() => (this with { IsHolding = false }).Decided();
+    /// <summary>The owner did not reply in time, or the agreed move did not happen before the agreement expired.</summary>
+    public DesiredState PreparationTimedOut() =>
+        Preparation == Preparation.NotAsked ? this : (this with { Preparation = Preparation.NotAgreed }).Decided();
+
+    /// <summary>It is time to ask the owner again.</summary>
+    public DesiredState Retried() => IsRetryPending ? (this with { Preparation = Preparation.NotAsked }).Decided() : this;
+
+    /// <summary>No handover happened in time.</summary>
+    public DesiredState Unrelieved() => (this with { HasYielded = IsYieldPending }).Decided();
 
     /// <summary>The node gives the VIP up, whatever anybody says later.</summary>
     public DesiredState Released(string cause) => this with { IsReleased = true, Order = new VipOrder(null, cause) };
+
+    // A finished preparation was made with one particular owner. Without preemption it may also have expired long ago.
+    private bool IsOutdatedBy(VipMessages.SetPreference next) =>
+        Preparation != Preparation.Asked && (next.Owner, next.IsRelief) != (Preference?.Owner, Preference?.IsRelief);
 
     private DesiredState Decided()
     {
@@ -89,8 +107,13 @@ public sealed record DesiredState
             return this;
 
         var isMaster = State == VipState.Master;
-        var isUnprepared = !isMaster && preference.UntilPrepared is not null && Preparation != Preparation.Done;
-        var priority = isMaster && IsHolding ? preference.WhileMaster : isUnprepared ? preference.UntilPrepared : preference.Priority;
+        var isUnprepared = !isMaster && preference.UntilPrepared is not null && Preparation != Preparation.Agreed;
+        var priority = (isMaster, isUnprepared) switch
+        {
+            (true, _) when !HasYielded => preference.WhileMaster,
+            (_, true) => Preparation == Preparation.NotAgreed ? OwnerPriority.Claiming : preference.UntilPrepared,
+            _ => preference.Priority,
+        };
 
         // To a Master it makes no difference, and the engine is spared a change.
         var isRelief = isMaster ? Order?.IsRelief == true : preference.IsRelief && !isUnprepared && !HasRelieved;
@@ -124,6 +147,9 @@ public enum Preparation
     /// <summary>The present owner is being asked.</summary>
     Asked,
 
-    /// <summary>Nothing stands in the way any more.</summary>
-    Done,
+    /// <summary>The owner has agreed, so this node preempts it.</summary>
+    Agreed,
+
+    /// <summary>No owner has agreed. This node takes the VIP only if no node of ours holds it.</summary>
+    NotAgreed,
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Vip;
 
@@ -16,17 +17,16 @@ public static class PreferenceRules
         return rank switch
         {
             < 0 => new VipMessages.SetPreference(
-                null, nodes == 0 ? null : RankPriority.Holding(nodes), $"plan {plan.Epoch} does not rank {self}"),
+                null, nodes == 0 ? null : OwnerPriority.Holding, $"plan {plan.Epoch} does not rank {self}"),
             0 => new VipMessages.SetPreference(
                 RankPriority.Planned(0, nodes), RankPriority.Planned(0, nodes), $"plan {plan.Epoch}: rank 0 of {nodes}, {ranking.Reason}")
             {
-                // Not above an owner that waits to be relieved, nor above its successor; nor below that one, which would take the VIP back from a
-                // node that has just got it and does not know yet.
-                UntilPrepared = nodes > 1 ? RankPriority.Planned(1, nodes) : null,
+                // Equal to the second node's priority, so neither preempts the other in the moment after a takeover.
+                UntilPrepared = RankPriority.Planned(1, Math.Max(2, nodes)),
                 IsRelief = ranking.IsRelief,
             },
             _ => new VipMessages.SetPreference(
-                RankPriority.Planned(rank, nodes), RankPriority.Holding(nodes), $"plan {plan.Epoch}: rank {rank} of {nodes}, {ranking.Reason}"),
+                RankPriority.Planned(rank, nodes), OwnerPriority.Holding, $"plan {plan.Epoch}: rank {rank} of {nodes}, {ranking.Reason}"),
         };
     }
 

@@ -12,6 +12,13 @@ namespace HaActors.Actors.Vip;
 /// </summary>
 public sealed class VipActor : ReceiveActor, IWithTimers
 {
+    // Retries begin after 1/16 of the handover timeout and slow down to twice that timeout.
+    private const int FirstRetryDivisor = 16;
+    private const int MaxRetryDoublings = 5;
+
+    // An agreed move takes up to this many advertisement intervals. The preparation itself lasts one interval longer.
+    private const int AdvertsPerMove = 3;
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly VipSettings _vip;
     private readonly IRedundancyEngine _engine;
@@ -19,7 +26,9 @@ public sealed class VipActor : ReceiveActor, IWithTimers
     private readonly TimeProvider _time;
     private readonly TimeSpan _handOverLimit;
     private DesiredState _desired = DesiredState.Nothing;
+    private VipMessages.SetPreference? _logged;
     private VipState? _state;
+    private int _retries;
 
     public VipActor(VipSettings vip, IRedundancyEngine engine, IActorRef handover, TimeProvider time, TimeSpan handOverLimit)
     {
@@ -29,15 +38,16 @@ public sealed class VipActor : ReceiveActor, IWithTimers
         Receive<VipMessages.VipStepped>(stepped => Stepped(stepped.Transition));
         Receive<VipMessages.ReleaseVips>(release => Follow(_desired.Released(release.Cause)));
         Receive<HandOverTimedOut>(_ => Follow(_desired.Unrelieved()));
-        Receive<HandoverMessages.MayTake>(_ => Follow(_desired.Prepared()));
-        Receive<PreparationTimedOut>(_ => Follow(_desired.Prepared()));
+        Receive<HandoverMessages.MayTake>(may => Follow(_desired.Prepared(may.IsAgreed)));
+        Receive<PreparationTimedOut>(_ => Follow(_desired.PreparationTimedOut()));
+        Receive<RetryDue>(_ => Follow(_desired.Retried()));
         Receive<PreemptDelayOver>(_ => Follow(_desired.Undelayed()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <param name="handover">The handover actor.</param>
-    /// <param name="handOverLimit">How long this node as Master waits for the first of the ranking to relieve it, and at most for a move to be prepared.</param>
+    /// <param name="handOverLimit">See <see cref="NodeTimings.HandOverLimit"/>.</param>
     public static Props Props(VipSettings vip, IRedundancyEngine engine, IActorRef handover, TimeProvider time, TimeSpan handOverLimit) =>
         Akka.Actor.Props.Create(() => new VipActor(vip, engine, handover, time, handOverLimit));
 
@@ -49,12 +59,10 @@ public sealed class VipActor : ReceiveActor, IWithTimers
         if (ReferenceEquals(next, _desired))
             return;
 
-        _log.Info("{0}: priority {1}: {2}", _vip.Name, preference.Priority?.ToString() ?? "none", preference.Cause);
-        if (next.IsHolding)
-            Timers.StartSingleTimer(nameof(HandOverTimedOut), HandOverTimedOut.Instance, _handOverLimit);
-        else
-            Timers.Cancel(nameof(HandOverTimedOut));
+        if (_logged is null || (_logged.Priority, _logged.MustWait) != (preference.Priority, preference.MustWait))
+            _log.Info("{0}: priority {1}: {2}", _vip.Name, preference.Priority?.ToString() ?? "none", preference.Cause);
 
+        (_logged, _retries) = (preference, 0);
         Follow(next);
     }
 
@@ -62,19 +70,38 @@ public sealed class VipActor : ReceiveActor, IWithTimers
     {
         var before = _desired;
         _desired = next;
-        if (next.Preparation != Preparation.Asked)
-            Timers.Cancel(nameof(PreparationTimedOut));
-        else if (before.Preparation != Preparation.Asked)
-            Prepare();
+        if (next.Preparation != before.Preparation)
+            OnPreparationChanged(next.Preparation);
+
+        if (!next.IsYieldPending)
+            Timers.Cancel(nameof(HandOverTimedOut));
+        else if (!before.IsYieldPending)
+            Timers.StartSingleTimer(nameof(HandOverTimedOut), HandOverTimedOut.Instance, _handOverLimit);
+
+        if (!next.IsRetryPending)
+            Timers.Cancel(nameof(RetryDue));
+        else if (!before.IsRetryPending)
+            Timers.StartSingleTimer(nameof(RetryDue), RetryDue.Instance, NextRetryDelay());
 
         if (next.Order is { } order && order != before.Order)
             Tell(order);
     }
 
-    private void Prepare()
+    private TimeSpan NextRetryDelay() => _handOverLimit / FirstRetryDivisor * (1 << Math.Min(_retries++, MaxRetryDoublings));
+
+    private void OnPreparationChanged(Preparation preparation)
     {
-        Timers.StartSingleTimer(nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handOverLimit);
-        _handover.Tell(new HandoverMessages.PrepareToTake(_vip.Name, AwaitOwner: _desired.WasCutOff));
+        Timers.Cancel(nameof(PreparationTimedOut));
+        if (preparation == Preparation.Asked)
+        {
+            Timers.StartSingleTimer(nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handOverLimit);
+            _handover.Tell(new HandoverMessages.PrepareToTake(_vip.Name, AwaitOwner: _desired.WasCutOff));
+        }
+        else if (preparation == Preparation.Agreed && (_vip.Preempt || _desired.Order?.IsRelief == true))
+        {
+            Timers.StartSingleTimer(
+                nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handOverLimit + (AdvertsPerMove * _vip.AdvertInterval));
+        }
     }
 
     private void Tell(VipOrder order)
@@ -118,6 +145,11 @@ public sealed class VipActor : ReceiveActor, IWithTimers
     private sealed class PreparationTimedOut : INodeMessage
     {
         public static readonly PreparationTimedOut Instance = new();
+    }
+
+    private sealed class RetryDue : INodeMessage
+    {
+        public static readonly RetryDue Instance = new();
     }
 
     private sealed class PreemptDelayOver : INodeMessage

@@ -25,7 +25,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly NodeServices _services;
     private readonly NodeTimings _timings;
-    private readonly ImmutableDictionary<string, ImmutableArray<string>> _derived;
+    private readonly PreferenceSelector _preferences;
     private readonly Dictionary<string, VipSettings> _known;
     private readonly Dictionary<string, IActorRef> _vips = [];
     private readonly Dictionary<string, VipMessages.SetPreference> _told = [];      // to each VIP's actor last
@@ -37,10 +37,10 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private IActorRef _handover = ActorRefs.Nobody;
     private IActorRef _spread = ActorRefs.Nobody;       // nobody: there are no such VIPs
     private ClusterPicture? _picture;
-    private HashSet<string> _outside = [];      // VIPs that a node may have which is no member
     private Source _source = Source.None;
     private int _others = -1;
     private IDisposable? _subscription;
+    private IDisposable? _peerWatch;
     private bool _isKnown;      // what the machines did before this actor began
     private IActorRef? _releaseAsker;
     private string _releaseCause = "";
@@ -51,7 +51,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     {
         (_settings, _services, _timings) = (settings, services, timings);
         _known = settings.Vips.ToDictionary(vip => vip.Name);
-        _derived = FallbackRanking.For(settings);
+        _preferences = new PreferenceSelector(settings, services.Memory, services.Outside);
         _states = new VipStates(services.Time);
         _dropped = services.Redundancy.Counters.DroppedByReason;
 
@@ -61,6 +61,9 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         Receive<ClusterPicture>(PictureChanged);
         Receive<VipMessages.NodeDisconnected>(Disconnected);
         Receive<GossipMessages.ConnectionLost>(Lost);
+        Receive<PeerChanged>(changed => OnPeerChanged(changed.Life));
+        Receive<CutOffConfirmed>(_ => SetCutOff(true));
+        Receive<CutOffEnded>(_ => SetCutOff(false));
         Receive<WaitedForPlan>(_ => StopWaiting());
         Receive<HandoverMessages.MayTake>(may => _vips[may.Vip].Tell(may));
         Receive<VipMessages.ReleaseVips>(Release);
@@ -69,7 +72,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         Receive<HandoverMessages.KeptConnectionsEnded>(ended => Context.Parent.Tell(ended));
         Receive<SpreadMessages.SeatsChanged>(Context.Parent.Tell);
         Receive<SpreadMessages.SlotsDealt>(Context.Parent.Tell);
-        Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
+        Receive<ReloadMessages.BackendsReplaced>(replaced => _preferences.Settings = _settings = replaced.Next);
         Receive<ReportDrops>(_ => LogDrops());
         Receive<Terminated>(ChildSupervision.Escalate);
     }
@@ -105,6 +108,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         Context.System.EventStream.Subscribe(Self, typeof(GossipMessages.ConnectionLost));
         var self = Self;
         _subscription = _services.Redundancy.Subscribe(step => self.Tell(new VipMessages.VipStepped(step)), () => self.Tell(AllTold.Instance));
+        _peerWatch = _services.Redundancy.WatchNodes(life => self.Tell(new PeerChanged(life)));
         Timers.StartSingleTimer(nameof(WaitedForPlan), WaitedForPlan.Instance, _timings.FallbackAfter);
         Timers.StartPeriodicTimer(nameof(ReportDrops), ReportDrops.Instance, DropReportInterval);
     }
@@ -113,6 +117,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     {
         Context.System.EventStream.Unsubscribe(Self);
         _subscription?.Dispose();
+        _peerWatch?.Dispose();
     }
 
     private void Stepped(VipMessages.VipStepped stepped)
@@ -141,8 +146,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         }
 
         vip.Tell(stepped);
-        // Before the others hear who has it, and go by the plan: above the fallback ranking they would take it.
-        if (before != VipState.Master && step.To == VipState.Master)
+        if ((before == VipState.Master) != (step.To == VipState.Master))
             Apply(step.Vip);
 
         AnswerIfReleased();
@@ -172,11 +176,8 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
             _services.Redundancy.ExpectNodes(_others = others);
 
         _picture = picture;
-        // What the only member has not, a node may have that is cut off from it on the cluster's port alone; and what no member has, one that is known to
-        // be outside. To ask for it by the plan could take it without its connections. Another router has none for us.
-        _outside = picture.View.IsAlone || _services.Outside.AreThere
-            ? [.. _vips.Keys.Except(_services.Outside.AreThere ? picture.Owners().Keys : picture.Foreign().Keys)]
-            : [];
+        _preferences.Update(picture);
+        WatchForCutOff();
         _succession.Update(picture);
         _handover.Tell(picture);
         _spread.Tell(picture);
@@ -186,6 +187,37 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
             GoBy(Source.Plan);
         else
             ApplyAll();
+    }
+
+    private void OnPeerChanged(NodeLife life)
+    {
+        _preferences.Peers = _preferences.Peers.With(life);
+        _handover.Tell(_preferences.Peers);
+        WatchForCutOff();
+        ApplyAll();
+    }
+
+    private void WatchForCutOff()
+    {
+        if (_picture is null || !_preferences.Peers.IsCutOff(_picture.View))
+        {
+            // The former owners learn of their successors first, or they would preempt them.
+            if (_preferences.IsCutOff && !Timers.IsTimerActive(nameof(CutOffEnded)))
+                Timers.StartSingleTimer(nameof(CutOffEnded), CutOffEnded.Instance, _timings.CutOffAfter);
+            Timers.Cancel(nameof(CutOffConfirmed));
+        }
+        else
+        {
+            if (!_preferences.IsCutOff && !Timers.IsTimerActive(nameof(CutOffConfirmed)))
+                Timers.StartSingleTimer(nameof(CutOffConfirmed), CutOffConfirmed.Instance, _timings.CutOffAfter);
+            Timers.Cancel(nameof(CutOffEnded));
+        }
+    }
+
+    private void SetCutOff(bool isCutOff)
+    {
+        _preferences.IsCutOff = isCutOff;
+        ApplyAll();
     }
 
     /// <summary>The port of a machine that came to us is none of its node's: of several nodes there it says nothing.</summary>
@@ -238,19 +270,13 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         if (_source == Source.None || _releaseAsker is not null)
             return;
 
-        var plan = _picture?.Plan ?? _services.Memory.Last;
-        var ranking = plan.Rankings.GetValueOrDefault(vip);
-        var preference = _source == Source.Plan && ranking is not null && (ranking.IsSpared || !MayBeOutside(vip))
-            ? ServiceRules.InTime(_known[vip], PreferenceRules.Planned(plan, ranking, _settings.Node.Name), _states.Of(vip) == VipState.Master, _settings, _picture)
-            : PreferenceRules.Fallback(ranking, _derived[vip], _settings.Node.Name);
+        var preference = _preferences.Select(_known[vip], _states.Of(vip) == VipState.Master, followsPlan: _source == Source.Plan);
         if (preference.IsAs(_told.GetValueOrDefault(vip)))
             return;
 
         _told[vip] = preference;
         _vips[vip].Tell(preference);
     }
-
-    private bool MayBeOutside(string vip) => _states.Of(vip) != VipState.Master && _outside.Contains(vip);
 
     /// <summary>A graceful stop: what this node owns is offered to the nodes that come next, so that they take it with its connections, and then released.</summary>
     private void Release(VipMessages.ReleaseVips release)
@@ -312,6 +338,18 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         }
 
         _dropped = dropped;
+    }
+
+    private sealed record PeerChanged(NodeLife Life) : INodeMessage;
+
+    private sealed class CutOffConfirmed : INodeMessage
+    {
+        public static readonly CutOffConfirmed Instance = new();
+    }
+
+    private sealed class CutOffEnded : INodeMessage
+    {
+        public static readonly CutOffEnded Instance = new();
     }
 
     private sealed class WaitedForPlan : INodeMessage

@@ -1,5 +1,6 @@
 using System.Globalization;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Intent;
 
 namespace HaActors.Host.Config;
 
@@ -48,8 +49,9 @@ internal static class AkkaConfigBuilder
                 gossip-interval = 250ms
                 leader-actions-interval = 250ms
                 unreachable-nodes-reaper-interval = 500ms
-                roles = [{{HoconText.Quote(NodeView.RolePrefix + node.Name)}}]
+                roles = [{{HoconText.Quote(NodeView.RolePrefix + node.Name)}}, {{NodeView.IntentRole}}]
                 app-version = {{HoconText.Quote(NodeView.ProtocolVersion)}}
+                {{IntentActor.ReplicatorSettings}}
                 log-info = off
                 # Silence for one interval and acceptable-pause, not more: Akka's default adds a margin that uneven heartbeats after a start stretch by seconds.
                 failure-detector {

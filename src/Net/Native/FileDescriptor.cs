@@ -34,6 +34,12 @@ internal static unsafe partial class FileDescriptor
         return fd >= 0 ? new SafeFileHandle(fd, ownsHandle: true) : throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
+    /// <summary>Opens a folder for reading, which .NET refuses to do.</summary>
+    /// <exception cref="IOException">The message has the path and the reason.</exception>
+    public static SafeFileHandle OpenFolder(string path) => OpenFile(path, CloseOnExec, 0) is var fd and >= 0
+        ? new SafeFileHandle(fd, ownsHandle: true)
+        : throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
+
     /// <summary>Has programs that this process starts not inherit a descriptor, which a library has opened.</summary>
     public static void KeepFromPrograms(int fd)
     {

@@ -116,6 +116,35 @@ public sealed class GossipActorTests : ActorTest
         Assert.Equal("web", Assert.Single(Expect<ClusterPicture>(picture => picture.Reports.ContainsKey("h1")).Reports["h1"].Kept!.Value));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Remembered_plan_outlives_a_reload_but_is_not_brought_into_the_next_cluster(bool isSameSystem)
+    {
+        var plan = Services.Memory.Last = PlacementPlanner.Make(Worlds.Of(1, 1));
+        Services.Memory.Incarnation = Akka.Cluster.Cluster.Get(System).SelfUniqueAddress.Uid + (isSameSystem ? 0L : 1L);
+
+        Start(GossipActor.Props(Samples.Settings("h1", []), Services, Timings));
+
+        Assert.Same(isSameSystem ? plan : Plan.None, Expect<ClusterPicture>().Plan);
+    }
+
+    [Fact]
+    public void Plan_is_adopted_only_when_a_majority_follows_its_leader()
+    {
+        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services, Timings));
+        var picture = Pictures.Of(3, leader: 2);
+        var plan = PlacementPlanner.Make(Worlds.Of(3, 1)) with { Leader = picture.View.Leader!.ToString() };
+
+        gossip.Tell(picture.View);
+        gossip.Tell(plan);
+        gossip.Tell(picture.Reports["h3"] with { Leader = "another" });
+        Assert.Same(Plan.None, Expect<ClusterPicture>(shown => shown.Reports.ContainsKey("h3")).Plan);
+
+        gossip.Tell(picture.Reports["h2"] with { Leader = plan.Leader });
+        Expect<ClusterPicture>(shown => shown.Plan.Stamp == plan.Stamp);
+    }
+
     /// <summary>On another node, at the path of the actor under test.</summary>
     private sealed class Peer : ReceiveActor
     {

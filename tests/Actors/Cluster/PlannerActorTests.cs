@@ -1,6 +1,8 @@
 using Akka.Actor;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Tests.Intent;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
 
@@ -21,17 +23,14 @@ public sealed class PlannerActorTests : ActorTest
     };
 
     [Fact]
-    public void Order_is_told_again_until_somebody_leads_who_follows_it()
+    public void Change_of_the_intent_is_planned_without_the_hold_down()
     {
-        var planner = Start(PlannerActor.Props(Samples.Settings("h1", Samples.Vips(2)), Timings, TimeProvider.System, Services.Outside));
-        var picture = Picture(2, PlacementPlanner.Make(Worlds.Of(2, 2)), leader: 2);
+        var planner = Start(PlannerActor.Props(Settings with { Seeds = [] }, Timings, TimeProvider.System, Services.Outside));
+        var picture = LedHere(Picture(2, PlacementPlanner.Make(Worlds.Of(2, 2))));
 
-        // The leader is not there any more, and nobody has noticed yet.
-        planner.Tell(picture);
-        planner.Tell(new AdminMessages.DrainNode("h2", true));
-        planner.Tell(LedHere(picture));
+        planner.Tell(picture with { Intent = OperatorIntent.Empty.With(IntentKey.Drain, "h2", OperatorIntent.Drained) });
 
-        Assert.Equal(new AdminMessages.ChangeResult(true, "h2 is drained by plan 2"), Expect<AdminMessages.ChangeResult>());
+        Assert.Equal(["h2"], Expect<GossipMessages.PlanMade>().Plan.Drains);
     }
 
     [Fact]
@@ -75,9 +74,8 @@ public sealed class PlannerActorTests : ActorTest
         var planner = Start(PlannerActor.Props(Hasty, Timings, new HandClock(), Services.Outside));
         var before = PlacementPlanner.Make(Worlds.Of(3, 2));
         var vip = before.Rankings.Single(pair => pair.Value.Nodes[0] == "h2").Key;
-        var whole = LedHere(Picture(3, before));
+        var whole = LedHere(Picture(3, before)) with { Intent = OperatorIntent.Empty.With(IntentKey.Pin, vip, "h3") };
         planner.Tell(whole.With("h2", node => node with { Reachable = false }));
-        planner.Tell(new ClusterMessages.PinVip(vip, "h3"));
         var frozen = PlanWith(plan => plan.Pins.ContainsKey(vip));
         Assert.Equal("h2", frozen.Rankings[vip].Nodes[0]);
 

@@ -1,4 +1,5 @@
 using HaActors.Actors.Cluster;
+using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Tests.Cluster;
 
@@ -31,6 +32,10 @@ public sealed class RankPriorityTests
         }
     }
 
+    [Fact]
+    public void No_successor_reaches_the_priorities_of_owners() => Assert.All(
+        Enumerable.Range(2, 255), nodes => Assert.InRange(RankPriority.Planned(1, nodes), RankPriority.LowestPlanned, OwnerPriority.MaxBackup));
+
     [Theory]
     [InlineData(4)]
     [InlineData(256)]
@@ -40,7 +45,7 @@ public sealed class RankPriorityTests
     [Fact]
     public void Successors_differ_up_to_as_many_nodes_as_there_are_priorities()
     {
-        for (var nodes = 2; nodes <= 154; nodes++)
+        for (var nodes = 2; nodes <= 151; nodes++)
         {
             var priorities = Enumerable.Range(0, nodes).Select(rank => RankPriority.Planned(rank, nodes)).ToList();
             Assert.Equal(priorities.Distinct().OrderDescending(), priorities);

@@ -1,12 +1,9 @@
 using HaActors.Actors.Traffic;
-using HaActors.Net.Model;
 
 namespace HaActors.Actors.Tests.Traffic;
 
 public sealed class OverrideTableTests
 {
-    private static readonly DateTimeOffset Now = DateTimeOffset.FromUnixTimeMilliseconds(1000);
-
     [Fact]
     public void Newer_word_counts_in_whatever_order_they_come()
     {
@@ -25,40 +22,6 @@ public sealed class OverrideTableTests
         var table = OverrideTable.Empty.With([Word("drain", 5, "h1")]);
 
         Assert.Same(table, table.With([Word("ready", 4, "h9"), Word("drain", 5, "h1")]));
-    }
-
-    [Fact]
-    public void Next_word_beats_the_last_even_if_the_clock_went_back()
-    {
-        var table = OverrideTable.Empty.With([Word("drain", 5000, "h1")]);
-
-        var next = table.Next("app", "s1", AdminState.Ready, null, Now, "h2");
-
-        Assert.True(next.Beats(table.Entries.Values.Single()));
-        Assert.Equal(AdminState.Ready, table.With([next]).StateOf("app", "s1"));
-    }
-
-    [Fact]
-    public void State_and_weight_are_set_apart()
-    {
-        var table = OverrideTable.Empty;
-        table = table.With([table.Next("app", "s1", AdminState.Drain, null, Now, "h1")]);
-        table = table.With([table.Next("app", "s1", null, 7, Now, "h1")]);
-
-        Assert.Equal((AdminState.Drain, 7), (table.StateOf("app", "s1"), table.WeightOf("app", "s1", 100)));
-        table = table.With([table.Next("app", "s1", null, TrafficOverride.AsConfigured, Now, "h1")]);
-        Assert.Equal((100, 50), (table.WeightOf("app", "s1", 100), table.WeightOf("app", "s2", 50)));
-    }
-
-    [Fact]
-    public void Weight_alone_leaves_a_server_as_disabled_as_it_is_configured()
-    {
-        var table = OverrideTable.Empty;
-        table = table.With([table.Next("app", "s1", null, 7, Now, "h1")]);
-
-        Assert.Equal(AdminState.Maint, table.StateOf("app", "s1", isDisabled: true));
-        Assert.Equal(AdminState.Ready, table.StateOf("app", "s1"));
-        Assert.Equal(7, table.WeightOf("app", "s1", 100));
     }
 
     [Theory]

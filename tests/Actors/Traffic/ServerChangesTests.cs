@@ -84,7 +84,7 @@ public sealed class ServerChangesTests : ActorTest
         backend.Tell(Verdict("s1", HealthState.Up));
         backend.Tell(Verdict("s2", HealthState.Up));
         await PoolAsync(pool => pool.Servers.Length == 2);
-        backend.Tell(OverrideTable.Empty.With([OverrideTable.Empty.Next("app", "s1", AdminState.Maint, null, DateTimeOffset.UnixEpoch, "h1")]));
+        backend.Tell(OverrideTable.Empty.With([new TrafficOverride("app", "s1", "maint", TrafficOverride.AsConfigured, 1, "h1")]));
         await PoolAsync(pool => pool.Servers.Length == 1);
 
         var before = DataPlane.AllPools.Count;

@@ -99,7 +99,7 @@ public sealed class TrafficSupervisorTests : ActorTest
 
         Assert.Equal("s1", Assert.Single((await PoolAsync(pool => !pool.Servers.IsEmpty)).Servers).Name);
         Assert.Equal(AdminState.Maint, Expect<HealthMessages.BackendChanged>().Servers[1].Admin);
-        traffic.Tell(OverrideTable.Empty.With([OverrideTable.Empty.Next("app", "s2", AdminState.Ready, null, DateTimeOffset.UnixEpoch, "h1")]));
+        traffic.Tell(OverrideTable.Empty.With([new TrafficOverride("app", "s2", "ready", TrafficOverride.AsConfigured, 1, "h1")]));
 
         await PoolAsync(pool => pool.Servers.Length == 2);
     }
@@ -113,7 +113,7 @@ public sealed class TrafficSupervisorTests : ActorTest
         traffic.Tell(Checked("s2", HealthState.Up) with { Backend = "app-tls" });
         await PoolAsync(pool => pool.Servers.Length == 2, "app-tls");
 
-        traffic.Tell(OverrideTable.Empty.With([OverrideTable.Empty.Next("app", "s1", AdminState.Maint, null, DateTimeOffset.UnixEpoch, "h1")]));
+        traffic.Tell(OverrideTable.Empty.With([new TrafficOverride("app", "s1", "maint", TrafficOverride.AsConfigured, 1, "h1")]));
         Assert.Empty((await PoolAsync(pool => pool.Servers is [{ Name: "s2" }], "app-tls")).BoundOnly);
         traffic.Tell(OverrideTable.Empty);
         await PoolAsync(pool => pool.Servers.Length == 2, "app-tls");
@@ -280,7 +280,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     private static OverrideTable Drained(bool isDrained) => OverrideTable.Empty.With(
-        [OverrideTable.Empty.Next("", "www", isDrained ? AdminState.Drain : AdminState.Ready, null, DateTimeOffset.UnixEpoch, "h1")]);
+        [new TrafficOverride("", "www", isDrained ? "drain" : "ready", TrafficOverride.AsConfigured, 1, "h1")]);
 
     private static HealthMessages.ServerChecked Checked(string server, HealthState state) => new(
         "app", server, state, new ProbeResult(ProbeCode.L4OK, "", TimeSpan.Zero), DateTimeOffset.UnixEpoch);

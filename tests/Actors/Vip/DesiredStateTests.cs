@@ -11,20 +11,20 @@ public sealed class DesiredStateTests
     private static readonly byte First = RankPriority.Planned(0, 3);
     private static readonly byte Second = RankPriority.Planned(1, 3);
     private static readonly byte Third = RankPriority.Planned(2, 3);
-    private static readonly byte Holding = RankPriority.Holding(3);
-    private static readonly VipMessages.SetPreference FirstOfThree = new(First, First, "plan") { UntilPrepared = Second };
+    private static readonly byte Holding = OwnerPriority.Holding;
+    private static readonly VipMessages.SetPreference FirstOfThree = new(First, First, "plan") { UntilPrepared = Second, Owner = "h2" };
     private static readonly VipMessages.SetPreference ThirdOfThree = new(Third, Holding, "plan");
     private static readonly VipMessages.SetPreference NotRanked = new(null, Holding, "not ranked");
 
     /// <summary>First of the ranking, and Master.</summary>
-    private static DesiredState Owner => DesiredState.Nothing.Placed(FirstOfThree).Entered(VipState.Backup, false).Prepared().Entered(VipState.Master, false);
+    private static DesiredState Owner => DesiredState.Nothing.Placed(FirstOfThree).Entered(VipState.Backup, false).Prepared(isAgreed: true).Entered(VipState.Master, false);
 
     [Fact]
     public void First_of_the_ranking_prepares_the_move_before_it_goes_above_the_owner()
     {
         var desired = DesiredState.Nothing.Placed(FirstOfThree).Entered(VipState.Backup, false);
         Assert.Equal((Second, Preparation.Asked), Of(desired));
-        Assert.Equal((First, Preparation.Done), Of(desired.Prepared()));
+        Assert.Equal((First, Preparation.Agreed), Of(desired.Prepared(isAgreed: true)));
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class DesiredStateTests
         var waiting = DesiredState.Nothing.Placed(FirstOfThree).Entered(VipState.Backup, false).Placed(FirstOfThree with { MustWait = true });
 
         // The answer to what was asked before.
-        Assert.Equal((Second, Preparation.NotAsked), Of(waiting.Prepared()));
+        Assert.Equal((Second, Preparation.NotAsked), Of(waiting.Prepared(isAgreed: true)));
         Assert.Equal((Second, Preparation.Asked), Of(waiting.Placed(FirstOfThree)));
     }
 
@@ -80,12 +80,50 @@ public sealed class DesiredStateTests
         var desired = Owner.Placed(ThirdOfThree);
         Assert.Equal((Holding, Preparation.NotAsked), Of(desired));
         Assert.Equal((Third, Preparation.NotAsked), Of(desired.Entered(VipState.Backup, false)));
-        Assert.Equal((Third, Preparation.NotAsked), Of(desired.Unrelieved()));
+        Assert.Equal((Holding, Preparation.NotAsked), Of(desired.Unrelieved()));
     }
 
     [Fact]
-    public void Node_that_replaces_a_dead_owner_keeps_its_own_rank_below_the_better_ones() => Assert.Equal(
-        (Third, Preparation.NotAsked),
+    public void Owner_that_has_to_yield_falls_back_to_its_rank_after_the_timeout()
+    {
+        var desired = Owner.Placed(ThirdOfThree with { YieldsOnTimeout = true });
+
+        Assert.Equal((Holding, Preparation.NotAsked), Of(desired));
+        Assert.Equal((Third, Preparation.NotAsked), Of(desired.Unrelieved()));
+        Assert.Equal((Holding, Preparation.NotAsked), Of(desired.Unrelieved().Placed(ThirdOfThree)));
+    }
+
+    [Theory]
+    [InlineData("h2", false)]
+    [InlineData(null, true)]
+    public void First_node_stays_below_every_owner_without_the_agreement_of_a_known_one(string? owner, bool isAgreed)
+    {
+        var desired = DesiredState.Nothing.Placed(FirstOfThree with { Owner = owner }).Entered(VipState.Backup, false).Prepared(isAgreed);
+
+        Assert.Equal((OwnerPriority.Claiming, Preparation.NotAgreed), Of(desired));
+        Assert.Equal(owner is not null, desired.IsRetryPending);
+    }
+
+    [Fact]
+    public void Agreement_expires_and_is_requested_again()
+    {
+        var expired = DesiredState.Nothing.Placed(FirstOfThree).Entered(VipState.Backup, false).Prepared(isAgreed: true).PreparationTimedOut();
+
+        Assert.Equal((OwnerPriority.Claiming, Preparation.NotAgreed), Of(expired));
+        Assert.Equal((Second, Preparation.Asked), Of(expired.Retried()));
+    }
+
+    [Fact]
+    public void Agreement_does_not_carry_over_to_another_owner()
+    {
+        var agreed = DesiredState.Nothing.Placed(FirstOfThree).Entered(VipState.Backup, false).Prepared(isAgreed: true);
+
+        Assert.Equal((Second, Preparation.Asked), Of(agreed.Placed(FirstOfThree with { Owner = "h3" })));
+    }
+
+    [Fact]
+    public void Successor_of_a_dead_owner_is_protected_like_any_owner() => Assert.Equal(
+        (Holding, Preparation.NotAsked),
         Of(DesiredState.Nothing.Placed(ThirdOfThree).Entered(VipState.Backup, false).Entered(VipState.Master, false)));
 
     [Fact]
@@ -93,12 +131,12 @@ public sealed class DesiredStateTests
     {
         var desired = DesiredState.Nothing.Placed(FirstOfThree with { IsRelief = true }).Entered(VipState.Backup, false);
         Assert.False(desired.Order!.IsRelief);
-        desired = desired.Prepared();
+        desired = desired.Prepared(isAgreed: true);
         Assert.True(desired.Order!.IsRelief);
         Assert.Same(desired.Order, (desired = desired.Entered(VipState.Master, false)).Order);
 
         // Another has taken the VIP while this node could not be heard.
-        Assert.False(desired.Entered(VipState.Backup, false).Prepared().Order!.IsRelief);
+        Assert.False(desired.Entered(VipState.Backup, false).Prepared(isAgreed: true).Order!.IsRelief);
     }
 
     [Fact]

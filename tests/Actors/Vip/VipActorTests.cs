@@ -15,7 +15,7 @@ public sealed class VipActorTests : ActorTest
 {
     private static readonly byte First = RankPriority.Planned(0, 3);
     private static readonly byte Second = RankPriority.Planned(1, 3);
-    private static readonly VipMessages.SetPreference FirstOfThree = new(First, First, "plan") { UntilPrepared = Second };
+    private static readonly VipMessages.SetPreference FirstOfThree = new(First, First, "plan") { UntilPrepared = Second, Owner = "h2" };
 
     private readonly BlockingCollection<object> _asked = [];
 
@@ -35,16 +35,19 @@ public sealed class VipActorTests : ActorTest
     }
 
     [Fact]
-    public void Move_that_takes_too_long_to_prepare_happens_in_the_end()
+    public void Owner_that_does_not_reply_is_asked_again_and_never_preempted()
     {
         var vip = StartVip(handOverLimit: TimeSpan.FromMilliseconds(50));
 
         vip.Tell(Stepped(VipState.Backup));
         vip.Tell(FirstOfThree);
 
-        Assert.IsType<HandoverMessages.PrepareToTake>(Next());
-        Assert.Equal(new Opened(Second), Next());
-        Assert.Equal(new Opened(First), Next());
+        for (var attempt = 0; attempt < 3; attempt++)
+        {
+            Assert.IsType<HandoverMessages.PrepareToTake>(Next());
+            Assert.Equal(new Opened(Second), Next());
+            Assert.Equal(new Opened(OwnerPriority.Claiming), Next());
+        }
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
@@ -33,7 +34,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Theory]
-    [InlineData("h1 h2 h3", 254)]
+    [InlineData("h1 h2 h3", OwnerPriority.Claiming)]
     [InlineData("h2 h3 h1", 174)]
     public void Settled_member_goes_by_the_plan(string ranking, byte priority)
     {
@@ -201,7 +202,7 @@ public sealed class VipSupervisorTests : ActorTest
         second.Open(Samples.Vip("v1"), RankPriority.Planned(1, 3));
 
         supervisor.Tell(Picture(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 }));
-        Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master } && state.Priority == RankPriority.Holding(3));
+        Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master } && state.Priority == OwnerPriority.Holding);
         Lan.Join("h2").Open(Samples.Vip("v1"), 254);
 
         await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.Planned(2, 3));
@@ -209,16 +210,37 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Master_that_nobody_relieves_goes_by_its_rank_in_the_end()
+    public async Task Unhealthy_owner_falls_back_to_its_rank_if_no_handover_happens()
     {
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { HandOverLimit = TimeSpan.FromMilliseconds(50) }));
+            Samples.Settings("h1", [Samples.Vip("v1") with { Requires = ["app"] }]), Services, Timings with { HandOverLimit = TimeSpan.FromMilliseconds(50) }));
         supervisor.Tell(Picture(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: 254 });
 
-        supervisor.Tell(Picture(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 }));
+        supervisor.Tell(Picture(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 })
+            .Reporting("h1", report => report with { FailedBackends = ["app"] }));
 
         await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.Planned(2, 3));
+    }
+
+    [Fact]
+    public async Task Owner_that_stays_cut_off_from_most_machines_lets_its_successor_win()
+    {
+        var supervisor = Start(VipSupervisor.Props(
+            Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { CutOffAfter = TimeSpan.FromMilliseconds(20) }));
+        supervisor.Tell(Picture(3, PlanFor("v1", "h1", "h2", "h3")));
+        Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: OwnerPriority.Planned });
+
+        SetPeers(PeerPhase.Dead);
+        await UntilAsync(() => Engine.Priorities["v1"] == OwnerPriority.Provisional);
+        SetPeers(PeerPhase.Beating);
+        await UntilAsync(() => Engine.Priorities["v1"] == OwnerPriority.Planned);
+
+        void SetPeers(PeerPhase phase)
+        {
+            Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("127.77.0.12")], phase));
+            Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("127.77.0.13")], phase));
+        }
     }
 
     [Fact]

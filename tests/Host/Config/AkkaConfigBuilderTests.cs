@@ -21,7 +21,7 @@ public sealed class AkkaConfigBuilderTests
         Assert.Equal("cluster", config.GetString("akka.actor.provider"));
         Assert.Equal("10.77.0.11", config.GetString("akka.remote.dot-netty.tcp.hostname"));
         Assert.Equal(4055, config.GetInt("akka.remote.dot-netty.tcp.port"));
-        Assert.Equal(["ha-node-h1"], config.GetStringList("akka.cluster.roles"));
+        Assert.Equal(["ha-node-h1", "ha-intent"], config.GetStringList("akka.cluster.roles"));
     }
 
     /// <summary>Akka would found a cluster by rules of its own.</summary>

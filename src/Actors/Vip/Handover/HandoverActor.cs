@@ -26,6 +26,7 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
     // VIPs that are to be taken from owners whose names this node has not heard yet.
     private readonly HashSet<string> _sought = [];
 
+    private PeerLiveness _peers = PeerLiveness.Unknown;
     private IActorRef? _endAsker;
 
     public HandoverActor(ServiceSettings settings, NodeServices services, NodeTimings timings)
@@ -34,6 +35,7 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
         _vips = settings.Vips.ToImmutableSortedDictionary(vip => vip.Name, vip => vip, StringComparer.Ordinal);
 
         Receive<ClusterPicture>(PictureChanged);
+        Receive<PeerLiveness>(OnPeersChanged);
         Receive<VipMessages.VipStateChanged>(StateChanged);
         Receive<HandoverMessages.PrepareToTake>(Prepare);
         Receive<HandoverMessages.OfferVips>(offers => _offers.Begin(offers, Sender));
@@ -98,7 +100,9 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
         {
             if (!picture.View.Nodes.TryGetValue(node.Name, out var now) || now.Incarnation != node.Incarnation)
             {
-                StepAll(new HandoverEvent.NodeLost(node.Name));
+                // A node that has lost only its cluster connections still serves the connections that it kept.
+                if (!_peers.IsAlive(node.Address.Host))
+                    StepAll(new HandoverEvent.NodeLost(node.Name));
                 _moves.ForgetTakersOf(node.Name);
             }
         }
@@ -110,10 +114,27 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
         FindOwners();
     }
 
+    /// <summary>The death of a keeper outside the cluster shows only in its heartbeats.</summary>
+    private void OnPeersChanged(PeerLiveness peers)
+    {
+        _peers = peers;
+        foreach (var (vip, state) in _moves.All.ToArray())
+        {
+            if (state.Route is { } route && peers.HasEnded(route.Address) && _moves.Picture?.View.Nodes.ContainsKey(route.Node) == false)
+                Step(vip.Name, new HandoverEvent.NodeLost(route.Node));
+        }
+    }
+
     private void Prepare(HandoverMessages.PrepareToTake prepare)
     {
         _sought.Remove(prepare.Vip);
-        if (prepare.AwaitOwner && IsKept(prepare.Vip) && OwnerOf(prepare.Vip) is null)
+        if (!IsKept(prepare.Vip) || _moves.Picture?.Foreign().ContainsKey(prepare.Vip) == true)
+        {
+            Context.Parent.Tell(new HandoverMessages.MayTake(prepare.Vip));
+            return;
+        }
+
+        if (prepare.AwaitOwner && OwnerOf(prepare.Vip) is null)
         {
             _sought.Add(prepare.Vip);
             return;
@@ -165,7 +186,9 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
             }
         }
 
-        Step(ready.Vip, new HandoverEvent.OwnerAnswered(ready.Attempt, Usable(ready.Route)));
+        Step(ready.Vip, ready.IsNotOwner
+            ? new HandoverEvent.NotOwner(ready.Attempt)
+            : new HandoverEvent.OwnerAnswered(ready.Attempt, Usable(ready.Route)));
         // The network does one thing after the other: once it has counted, the rules are there.
         if (ready.Attempt == HandoverMessages.HandOverReady.Unasked && _vips.TryGetValue(ready.Vip, out var vip))
             _network.CountAsync(vip).PipeTo(Sender, Self, success: _ => new HandoverMessages.OfferTaken(ready.Vip, _self));

@@ -6,8 +6,8 @@ using static HaActors.Actors.Vip.Handover.HandoverEvent;
 namespace HaActors.Actors.Vip.Handover;
 
 /// <summary>
-/// The planned move of a VIP, as one pure function of state and event. Whatever fails or dies on the way, the taker is cleared to
-/// take the address: the worst outcome is a move that breaks connections, never one that does not happen.
+/// The planned move of a VIP, as one pure function of state and event. Every preparation ends in <see cref="Clear"/>. The taker may
+/// preempt only an owner that has replied. Connections break only if one of the two systems cannot keep them.
 /// <code>
 /// taker:  ToTake -> Ask… | OwnerAnswered -> Redirect | Routed -> Clear | BecameMaster -> TellTaken
 /// owner:  Asked -> Keep | Kept -> Answer | LeftMaster -> Count… | Counted(0) or DrainTimedOut -> Forget, TellEnded
@@ -21,6 +21,7 @@ public static class HandoverRules
     {
         ToTake take => Take(s, take),
         OwnerAnswered answer => OnOwnerAnswered(s, answer),
+        NotOwner reply => OnNotOwner(s, reply),
         Routed routed => OnRouted(s, routed),
         AnswerOverdue overdue => OnAnswerOverdue(s, overdue),
         TakingTimedOut timeout => OnTakingTimedOut(s, timeout),
@@ -41,7 +42,7 @@ public static class HandoverRules
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) Take(HandoverState s, ToTake e)
     {
         if (s.IsMaster || e.Owner is null)
-            return (s, [new Clear(e.IsOffer ? e.Owner : null)]);
+            return (s, [new Clear(e.IsOffer ? e.Owner : null, IsAgreed: false)]);
 
         if (s.Taking is { } taking && taking.Owner == e.Owner)
         {
@@ -78,6 +79,11 @@ public static class HandoverRules
                 [new Redirect(e.Attempt, e.Route, s.IsMaster)]);
     }
 
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnNotOwner(HandoverState s, NotOwner e) =>
+        s.Taking is { Step: TakingStep.Asked } taking && taking.Attempt == e.Attempt
+            ? (s with { Taking = null }, [ClearFor(taking, isAgreed: false)])
+            : (s, []);
+
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnRouted(HandoverState s, Routed e)
     {
         if (s.Taking is not { Step: TakingStep.Routing } taking || taking.Attempt != e.Attempt)
@@ -88,7 +94,7 @@ public static class HandoverRules
             : (s with { Taking = null, Route = null }, [ClearFor(taking)]);
     }
 
-    /// <summary>Before it was ready: a plain move. After: the address has not come, so nothing is sent on any more.</summary>
+    /// <summary>Before it was ready: the owner keeps the address. After: the address has not come, so nothing is sent on any more.</summary>
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnTakingTimedOut(HandoverState s, TakingTimedOut e)
     {
         if (s.Taking is not { } taking || taking.Attempt != e.Attempt)
@@ -98,8 +104,8 @@ public static class HandoverRules
         {
             TakingStep.Asked => (
                 s with { Taking = null },
-                [new Log($"{taking.Owner} did not answer in time; its connections will break"), ClearFor(taking)]),
-            TakingStep.Routing => (s with { Taking = null, Route = null }, [new Direct(), ClearFor(taking)]),
+                [new Log($"{taking.Owner} did not reply to the handover request and keeps the address"), ClearFor(taking, isAgreed: false)]),
+            TakingStep.Routing => (s with { Taking = null, Route = null }, [new Direct(), ClearFor(taking, isAgreed: false)]),
             _ => Undo(s),
         };
     }
@@ -238,7 +244,7 @@ public static class HandoverRules
     {
         var (next, effects) = OnKeeperGone(s, new KeeperGone(e.Node, null));
         if (next.Taking is { Step: not TakingStep.Ready } taking && taking.Owner == e.Node)
-            (next, effects) = (next with { Taking = null }, effects.Add(ClearFor(taking)));
+            (next, effects) = (next with { Taking = null }, effects.Add(ClearFor(taking, isAgreed: false)));
 
         // Nobody is left to take it; what is kept for one that has it already ends with its connections.
         return next.Keeping is { IsDraining: false } keeping && keeping.Taker == e.Node
@@ -272,5 +278,5 @@ public static class HandoverRules
         return next.Route is null ? (next, effects) : (next with { Route = null }, effects.Add(new Direct()));
     }
 
-    private static Clear ClearFor(Taking taking) => new(taking.IsOffer ? taking.Owner : null);
+    private static Clear ClearFor(Taking taking, bool isAgreed = true) => new(taking.IsOffer ? taking.Owner : null, isAgreed);
 }

@@ -54,6 +54,9 @@ public abstract record HandoverEvent
     /// <param name="Route">Null: a plain move.</param>
     public sealed record OwnerAnswered(long Attempt, KeeperRoute? Route) : HandoverEvent;
 
+    /// <summary>The node that was asked does not own the VIP.</summary>
+    public sealed record NotOwner(long Attempt) : HandoverEvent;
+
     /// <summary>The rules that send packets to the owner are there, or could not be made.</summary>
     public sealed record Routed(long Attempt, bool Done) : HandoverEvent;
 
@@ -103,7 +106,8 @@ public abstract record HandoverEvent
 public abstract record HandoverEffect
 {
     /// <summary>The VIP actor, and the owner if it waits for it, may go on.</summary>
-    public sealed record Clear(string? OfferedBy) : HandoverEffect;
+    /// <param name="IsAgreed">False if no owner has agreed to the move.</param>
+    public sealed record Clear(string? OfferedBy, bool IsAgreed = true) : HandoverEffect;
 
     /// <summary>Asks the owner to keep its connections.</summary>
     public sealed record Ask(string Owner, long Attempt) : HandoverEffect;

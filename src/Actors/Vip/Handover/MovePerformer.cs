@@ -22,7 +22,7 @@ internal sealed class MovePerformer(
         switch (effect)
         {
             case HandoverEffect.Clear clear:
-                context.Parent.Tell(new HandoverMessages.MayTake(vip.Name));
+                context.Parent.Tell(new HandoverMessages.MayTake(vip.Name, clear.IsAgreed));
                 if (clear.OfferedBy is { } owner)
                     TellNode(owner, new HandoverMessages.OfferTaken(vip.Name, self));
 
@@ -31,7 +31,10 @@ internal sealed class MovePerformer(
                 TellNode(ask.Owner, new HandoverMessages.AskHandOver(vip.Name, ask.Attempt, self));
                 break;
             case HandoverEffect.Answer answer:
-                TellNode(answer.Taker, new HandoverMessages.HandOverReady(vip.Name, answer.Attempt, answer.Route));
+                TellNode(answer.Taker, new HandoverMessages.HandOverReady(vip.Name, answer.Attempt, answer.Route)
+                {
+                    IsNotOwner = !services.Moves[vip.Name].IsMaster,
+                });
                 break;
             case HandoverEffect.Keep keep:
                 Keep(vip, keep.Attempt);

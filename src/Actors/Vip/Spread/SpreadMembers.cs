@@ -13,7 +13,7 @@ internal static class SpreadMembers
     public static ImmutableArray<Member> Of(VipSettings vip, ClusterPicture picture, Func<string, bool> lives)
     {
         var nodes = picture.View.Nodes.Values.Where(node => node.IsFull && picture.HasReported(node))
-            .Select(node => (Node: PlanningRules.NodeOf(picture, node, picture.Plan.Drains) with { Reachable = true }, Bar: BarTo(vip, picture, node.Name, lives))).ToList();
+            .Select(node => (Node: PlanningRules.NodeOf(picture, node, picture.Drains) with { Reachable = true }, Bar: BarTo(vip, picture, node.Name, lives))).ToList();
         var able = nodes.Where(each => each.Bar is null).Select(each => each.Node.FitnessFor(vip)).ToList();
         return [.. nodes.Select(each => new Member(
             each.Node.Name, each.Node.Weight, each.Bar ?? (each.Node.FitnessFor(vip) > able.Min() ? each.Node.FaultFor(vip) : null)))];

@@ -28,6 +28,7 @@ internal sealed class RedundancyLoop : IDisposable
     private readonly VipStepper _stepper;
     private readonly RivalWatch _rivals;
     private readonly Renewal _renewal;
+    private readonly StallDemotion _demotion;
     private readonly PeerWatch _peers;
     private readonly TogetherWatch _together;
     private readonly WireObserver _observer;
@@ -55,6 +56,7 @@ internal sealed class RedundancyLoop : IDisposable
         Receiver = new AdvertReceiver(_stepper, notifier);
         _rivals = new RivalWatch(_vips, _stepper, notifier);
         _renewal = new Renewal(_vips, addresses, _stepper, Stalls);
+        _demotion = new StallDemotion(_vips, _stepper);
         _peers = new PeerWatch(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
         _observer = new WireObserver(_vips, notifier, wire ?? new WireMonitor(TimeProvider.System));
         _together = new TogetherWatch(_vips, _stepper);
@@ -124,6 +126,8 @@ internal sealed class RedundancyLoop : IDisposable
         if ((_ready & Signal) != 0)
             _wake.Drain();
         Stalls.BeginPass();
+        if (_renewal.Next != TimerTable.Never && !_renewal.IsInTime)
+            _demotion.Demote(Ticks.Now);
         while (_commands.TryDequeue(out var command))
         {
             _stepper.CausedAt = Ticks.Now;
@@ -139,6 +143,7 @@ internal sealed class RedundancyLoop : IDisposable
             TakeFrames(link);
         if (now >= _renewal.Next)
             _renewal.Renew();
+        _demotion.RestoreIfDue(now);
         _peers.Pass();
         FireTimers();
         _together.Look();

@@ -42,6 +42,7 @@ internal sealed class VipControl(
         if (!IsSame(machine.Vip, vip))
             Adapt(machine, vip);
         machine.Planned = priority;
+        machine.WasStalled &= machine.State.State == VipState.Master;
         _tracks.Apply(machine, isPlanned: true);
     }
 

@@ -35,8 +35,18 @@ internal sealed class VipMachine
     /// <summary>A track of the VIP has failed.</summary>
     public bool IsFaulted { get; set; }
 
-    /// <summary>The priority that the tracks leave of the planned one, 2-254 (keepalived.conf(5), track_file); 255, which nothing changes, of an owner.</summary>
-    public byte Effective => Vip.IsAddressOwner ? byte.MaxValue : (byte)Math.Clamp(Planned + TrackWeight, RedundancyMachine.LowestPriority, 254);
+    /// <summary>True if this node was Master during a stall that outlasted the address, so another node may be serving it.</summary>
+    public bool WasStalled { get; set; }
+
+    /// <summary>
+    /// The planned priority plus the track weights (keepalived.conf(5), track_file), or 255 for an address owner. A positive weight does
+    /// not lift a backup into the range of <see cref="OwnerPriority"/>.
+    /// </summary>
+    public byte Effective => Vip.IsAddressOwner
+        ? byte.MaxValue
+        : (byte)Math.Clamp(Planned + TrackWeight, RedundancyMachine.LowestPriority, MaxPriority);
+
+    private int MaxPriority => Math.Clamp(Planned, OwnerPriority.MaxBackup, WasStalled ? OwnerPriority.Provisional : OwnerPriority.Planned);
 
     /// <summary>Number in the timer table.</summary>
     public int Slot { get; }

@@ -202,12 +202,13 @@ public sealed class HandoverRulesTests
         Assert.Equal([new Answer("h2", 3, null)], Do(new Asked(3, "h2")));
 
     [Theory]
-    [InlineData("silent")]
-    [InlineData("unable")]
-    [InlineData("lost")]
-    [InlineData("unroutable")]
-    [InlineData("slow")]
-    public void Whatever_fails_the_taker_is_cleared_for_a_plain_move(string failure)
+    [InlineData("silent", false)]
+    [InlineData("unable", true)]
+    [InlineData("not the owner", false)]
+    [InlineData("lost", false)]
+    [InlineData("unroutable", true)]
+    [InlineData("slow", false)]
+    public void Failed_preparation_allows_a_plain_move_only_if_a_system_cannot_keep_connections(string failure, bool isAgreed)
     {
         Do(new ToTake("h1", false));
         if (failure is "unroutable" or "slow")
@@ -217,16 +218,17 @@ public sealed class HandoverRulesTests
         {
             "silent" or "slow" => new TakingTimedOut(1),
             "unable" => new OwnerAnswered(1, null),
+            "not the owner" => new NotOwner(1),
             "lost" => new NodeLost("h1"),
             _ => new Routed(1, false),
         });
 
-        Assert.Contains(new Clear(null), effects);
+        Assert.Contains(new Clear(null, isAgreed), effects);
         Assert.Equal((null, null), (_state.Taking, _state.Route));
     }
 
     [Fact]
-    public void Nobody_is_asked_when_nobody_owns_it() => Assert.Equal([new Clear(null)], Do(new ToTake(null, false)));
+    public void Nobody_is_asked_when_nobody_owns_it() => Assert.Equal([new Clear(null, IsAgreed: false)], Do(new ToTake(null, false)));
 
     [Fact]
     public void Offer_is_answered_when_the_preparation_is_done()

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+
+namespace HaActors.Actors.Cluster;
+
+/// <summary>The majorities that decide who may plan, and which side of a partition keeps its addresses when the partition heals.</summary>
+internal static class Quorum
+{
+    /// <summary>
+    /// The node that more than half of the full members report as their leader, or null. Akka elects a leader in each node's own view,
+    /// so two nodes that cannot reach each other may both consider themselves the leader.
+    /// </summary>
+    public static Address? Leader(ClusterPicture picture)
+    {
+        if (picture.View.Leader is not { } leader)
+            return null;
+
+        var name = leader.ToString();
+        var members = picture.View.Nodes.Values.Where(node => node.IsFull).ToList();
+        return members.Count(Follows) * 2 > members.Count ? leader : null;
+
+        // Release 0.1 does not report its leader.
+        bool Follows(NodeMember node) => node.Address.Equals(picture.View.Self)
+            || (picture.IsHeard(node.Name) && picture.HasReported(node) && (picture.Reports[node.Name].Leader ?? name) == name);
+    }
+
+    /// <summary>True if the leader that the majority follows has made or adopted the plan, or if this node is that leader.</summary>
+    public static bool Endorses(ClusterPicture picture, Plan plan) =>
+        Leader(picture) is { } leader
+        && (picture.View.IsLeader
+            || plan.Leader == leader.ToString()
+            || picture.View.Nodes.Values.Any(node =>
+                node.Address.Equals(leader) && picture.HasReported(node) && picture.Reports[node.Name].PlanStamp == plan.Stamp));
+
+    /// <summary>
+    /// The share of the site that this node reaches. The site consists of the members, the seeds and the failed nodes. A node that left
+    /// in order or was forgotten does not count.
+    /// </summary>
+    public static SiteShare Share(ClusterPicture picture, ImmutableArray<string> seeds)
+    {
+        var members = picture.View.Nodes.Values;
+        var site = seeds.Except(picture.Absent.Entries.Values.Where(absent => absent.IsExpected).Select(absent => absent.Address))
+            .Concat(picture.Absent.Lost.Where(lost => !picture.View.Nodes.ContainsKey(lost.Node)).Select(lost => lost.Address))
+            .Concat(members.Select(node => node.Endpoint))
+            .Distinct()
+            .Count();
+        var reached = picture.View.SelfIsUp ? members.Count(node => node.Reachable) : 0;
+        return reached * 2 > site ? SiteShare.Majority : reached > 0 && reached * 2 == site ? SiteShare.Half : SiteShare.Minority;
+    }
+}
+
+/// <summary>See <see cref="Quorum.Share"/>.</summary>
+internal enum SiteShare
+{
+    Minority,
+
+    /// <summary>Exactly half, as for one node of a pair.</summary>
+    Half,
+
+    Majority,
+}

@@ -1,0 +1,169 @@
+using Akka.Actor;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+
+namespace HaActors.Actors.Intent;
+
+/// <summary>
+/// Executes the commands that change the operator intent. It replies when the change is stored and replicated and, for a drain or a pin,
+/// when this node has a plan that follows it. One per node, created by the guardian. It outlives reloads, as the commands may.
+/// </summary>
+public sealed class CommandActor : ReceiveActor, IWithTimers
+{
+    private const string PlannerName = "planner";
+
+    private readonly Dictionary<long, Pending> _pending = [];
+    private readonly SettingsInForce _settings;
+    private readonly IntentMemory _intent;
+    private readonly NodeTimings _timings;
+    private ClusterPicture _picture = ClusterPicture.Empty(Akka.Cluster.Cluster.Get(Context.System).SelfAddress);
+    private long _lastId;
+
+    public CommandActor(SettingsInForce settings, IntentMemory intent, NodeTimings timings)
+    {
+        (_settings, _intent, _timings) = (settings, intent, timings);
+
+        Receive<AdminMessages.MoveVip>(move => ExecuteInCluster(Commands.Pin(move.Vip, move.Node)));
+        Receive<AdminMessages.ReleaseVip>(release => ExecuteInCluster(Commands.Release(release.Vip)));
+        Receive<AdminMessages.DrainNode>(drain => ExecuteInCluster(Commands.Drain(drain.Node, drain.Drain)));
+        Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.Forget(forget.Node)));
+        Receive<AdminMessages.SetServer>(set => Execute(Commands.SetServer(set)));
+        Receive<AdminMessages.SetFrontend>(set => Execute(Commands.SetFrontend(set)));
+        Receive<AdminMessages.GetFrontendOrder>(query =>
+            Sender.Tell(new AdminMessages.FrontendOrder(_intent.Current.Overrides.StateOf("", query.Frontend))));
+        Receive<ClusterMessages.PinVip>(pin => ExecuteForLegacyNode(Commands.Pin(pin.Vip, pin.Node)));
+        Receive<ClusterMessages.UnpinVip>(unpin => ExecuteForLegacyNode(Commands.Release(unpin.Vip)));
+        Receive<ClusterMessages.DrainNode>(drain => ExecuteForLegacyNode(Commands.Drain(drain.Node, drain.Drain)));
+        Receive<IntentMessages.Written>(OnWritten);
+        Receive<ClusterPicture>(OnPicture);
+        Receive<Resend>(_ => SendUnsent());
+        Receive<TimedOut>(timeout => OnTimedOut(timeout.Id));
+    }
+
+    private enum Progress
+    {
+        /// <summary>A leader of release 0.1 has to put the command into a plan.</summary>
+        Unsent,
+        Writing,
+        Written,
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private IntentCommands Commands => new(_settings.Current, _picture with { Intent = _intent.Current });
+
+    public static Props Props(SettingsInForce settings, IntentMemory intent, NodeTimings timings) =>
+        Akka.Actor.Props.Create(() => new CommandActor(settings, intent, timings));
+
+    private void ExecuteInCluster(IntentCommand command) =>
+        Execute(_picture.View.Leader is null ? IntentCommand.Refused("the cluster has no leader now, so nobody can plan") : command);
+
+    private void Execute(IntentCommand command)
+    {
+        var needsPlan = command.IsFollowedBy is not null;
+        if (command.Refusal is { } refusal)
+        {
+            Sender.Tell(new AdminMessages.ChangeResult(false, refusal));
+            return;
+        }
+
+        var key = command.Values.FirstOrDefault()?.Key;
+        foreach (var (id, _) in _pending.Where(other => needsPlan && other.Value.Command.Values.Any(value => value.Key == key)))
+            Reply(id, false, $"a later command on {key?.Subject} took the place of this one");
+
+        _pending[++_lastId] = new Pending(command, Sender, Progress.Unsent, "");
+        Timers.StartSingleTimer(_lastId, new TimedOut(_lastId), _timings.MoveTimeout);
+        SendUnsent();
+    }
+
+    // The earlier release repeats its request until a plan follows it, and expects no reply.
+    private void ExecuteForLegacyNode(IntentCommand command)
+    {
+        if (_picture.View.IsLeader && command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
+            Context.Parent.Tell(new IntentMessages.Write(++_lastId, command.Values));
+    }
+
+    /// <summary>A request to a leader of release 0.1 is repeated, because that node may be dead or may not know yet that it leads.</summary>
+    private void SendUnsent()
+    {
+        // The import of that release's last plan would undo a drain or pin that is written before it.
+        var isImportDue = LegacyIntent.NeedsImport(_intent.Current, _picture.Plan);
+        foreach (var (id, pending) in _pending.Where(each => each.Value.Progress == Progress.Unsent).ToList())
+        {
+            if (pending.Command.LegacyRequest is { } request && (_picture.View.HasLegacyLeader || isImportDue))
+            {
+                if (_picture.View.HasLegacyLeader)
+                    Context.SiblingOnNode(_picture.View.Leader!, PlannerName).Tell(request);
+                Timers.StartSingleTimer(nameof(Resend), Resend.Instance, _timings.ReportInterval);
+                continue;
+            }
+
+            _pending[id] = pending with { Progress = Progress.Writing };
+            Context.Parent.Tell(new IntentMessages.Write(id, pending.Command.Values));
+        }
+    }
+
+    private void OnWritten(IntentMessages.Written written)
+    {
+        if (!_pending.TryGetValue(written.Id, out var pending))
+            return;
+
+        _pending[written.Id] = pending with { Progress = Progress.Written, Warning = written.Warning };
+        ReplyToCompleted();
+    }
+
+    private void OnPicture(ClusterPicture picture)
+    {
+        // The first pictures after a reload are empty.
+        if (picture.View.Nodes.IsEmpty)
+            return;
+
+        _picture = picture;
+        ReplyToCompleted();
+    }
+
+    private void ReplyToCompleted()
+    {
+        foreach (var (id, pending) in _pending.Where(each => each.Value.Progress != Progress.Writing))
+        {
+            var text = pending.Command.Describe(_intent.Current);
+            if (pending.Command.IsFollowedBy is not { } isFollowedBy)
+                Reply(id, true, text);
+            else if (isFollowedBy(_picture.Plan) && IsPlanCurrent(pending))
+                Reply(id, true, $"{text} by plan {_picture.Plan.Epoch}");
+        }
+    }
+
+    // A node that has just joined may not have the plan yet.
+    private bool IsPlanCurrent(Pending pending) => (pending.Progress == Progress.Written && _picture.Plan.Epoch > 0) || _picture.IsSettled();
+
+    private void OnTimedOut(long id)
+    {
+        if (!_pending.TryGetValue(id, out var pending))
+            return;
+
+        var seconds = $"{_timings.MoveTimeout.TotalSeconds:0.#} s";
+        if (pending.Progress == Progress.Unsent)
+            Reply(id, false, $"the leader made no plan with it within {seconds}");
+        else if (pending.Command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
+            Reply(id, false, "A later command on another node has replaced this one. See pbm events tail.");
+        else
+            Reply(id, true, $"{pending.Command.Describe(_intent.Current)}. No leader made a plan within {seconds}; the next plan applies it.");
+    }
+
+    private void Reply(long id, bool isAccepted, string text)
+    {
+        _pending.Remove(id, out var pending);
+        Timers.Cancel(id);
+        pending!.Requester.Tell(new AdminMessages.ChangeResult(isAccepted, pending.Warning.Length > 0 ? $"{text}\n{pending.Warning}" : text));
+    }
+
+    private sealed record Pending(IntentCommand Command, IActorRef Requester, Progress Progress, string Warning);
+
+    private sealed record TimedOut(long Id) : INodeMessage;
+
+    private sealed class Resend : INodeMessage
+    {
+        public static readonly Resend Instance = new();
+    }
+}

@@ -1,0 +1,118 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Traffic;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Intent;
+
+/// <summary>An operator's command, validated and translated into values.</summary>
+/// <param name="Describe">The reply, given the intent after the change.</param>
+internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<OperatorIntent, string> Describe)
+{
+    /// <summary>Why the command is rejected, or null.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>For a drain or a pin: whether a plan follows the command. Otherwise null.</summary>
+    public Func<Plan, bool>? IsFollowedBy { get; init; }
+
+    /// <summary>For a drain or a pin: the message that a leader of release 0.1 needs instead of the values.</summary>
+    public IClusterMessage? LegacyRequest { get; init; }
+
+    public static IntentCommand Refused(string reason) => new([], _ => reason) { Refusal = reason };
+}
+
+/// <summary>Translates the commands that change the operator intent. Pure.</summary>
+internal sealed class IntentCommands(ServiceSettings settings, ClusterPicture picture)
+{
+    public IntentCommand Pin(string vip, string node) => PlanningRules.RefuseMove(picture, settings, vip, node) is { } refusal
+        ? IntentCommand.Refused(refusal)
+        : Checked(new IntentCommand(PinValues(vip, node), _ => $"{vip} is pinned to {node}")
+        {
+            IsFollowedBy = plan => plan.Pins.GetValueOrDefault(vip) == node,
+            LegacyRequest = new ClusterMessages.PinVip(vip, node),
+        });
+
+    public IntentCommand Release(string vip) => !picture.Intent.Pins.ContainsKey(vip) && !picture.Plan.Pins.ContainsKey(vip)
+        ? IntentCommand.Refused($"{vip} is not pinned")
+        : new IntentCommand(PinValues(vip, ""), _ => $"{vip} is released")
+        {
+            IsFollowedBy = plan => !plan.Pins.ContainsKey(vip),
+            LegacyRequest = new ClusterMessages.UnpinVip(vip),
+        };
+
+    public IntentCommand Drain(string node, bool drain) => PlanningRules.RefuseDrain(picture, node, drain) is { } refusal
+        ? IntentCommand.Refused(refusal)
+        : Checked(new IntentCommand(
+            [new IntentValue(new IntentKey(IntentKey.Drain, node), drain ? OperatorIntent.Drained : "")],
+            _ => $"{node} is {(drain ? "drained" : "no longer drained")}")
+        {
+            IsFollowedBy = plan => plan.Drains.Contains(node) == drain,
+            LegacyRequest = new ClusterMessages.DrainNode(node, drain),
+        });
+
+    public IntentCommand Forget(string node)
+    {
+        if (picture.View.Nodes.ContainsKey(node))
+            return IntentCommand.Refused($"{node} is a member of the cluster: stop it first");
+        if (AbsentNodes.Of(settings, picture).FirstOrDefault(lost => lost.Node == node) is not { } absence)
+            return IntentCommand.Refused($"no node {node} is down");
+
+        return Checked(new IntentCommand(
+            [new IntentValue(new IntentKey(IntentKey.Forgotten, node), absence.Address, MinStamp: absence.UnixMs + 1)],
+            _ => $"{node} is forgotten"));
+    }
+
+    public IntentCommand SetServer(AdminMessages.SetServer command)
+    {
+        if (TrafficOrders.Refuse(settings, command) is { } refusal)
+            return IntentCommand.Refused(refusal);
+
+        var servers = settings.Backends.First(backend => backend.Name == command.Backend).Servers
+            .Select(server => server.Name).Where(name => command.Server.Length == 0 || name == command.Server).ToList();
+        return Checked(new IntentCommand(
+            [.. servers.SelectMany(server => ServerValues(command.Backend, server, command.State?.Word(), command.Weight))],
+            intent => string.Join('\n', servers.Select(server => Describe(intent.Overrides.Entries[(command.Backend, server)])))));
+    }
+
+    public IntentCommand SetFrontend(AdminMessages.SetFrontend command) => TrafficOrders.Refuse(settings, command) is { } refusal
+        ? IntentCommand.Refused(refusal)
+        : Checked(new IntentCommand(
+            [new IntentValue(new IntentKey(IntentKey.FrontendState, command.Frontend), command.State.Word())],
+            _ => $"{command.Frontend}: {command.State.Word()}"));
+
+    /// <param name="state">Null leaves the state unchanged.</param>
+    /// <param name="weight">Null leaves the weight unchanged.</param>
+    public static IEnumerable<IntentValue> ServerValues(string backend, string server, string? state, int? weight)
+    {
+        var subject = $"{backend}/{server}";
+        if (state is not null)
+            yield return new IntentValue(new IntentKey(IntentKey.ServerState, subject), state == TrafficOverride.NoState ? "" : state);
+        if (weight is { } number)
+        {
+            yield return new IntentValue(
+                new IntentKey(IntentKey.ServerWeight, subject),
+                number == TrafficOverride.AsConfigured ? "" : number.ToString(CultureInfo.InvariantCulture));
+        }
+    }
+
+    private static string Describe(TrafficOverride server) =>
+        $"{server.Backend}/{server.Name}: {server.State}{(server.Weight >= 0 ? $", weight {server.Weight}" : "")}";
+
+    private ImmutableArray<IntentValue> PinValues(string vip, string node) =>
+    [
+        .. VipUnits.With(vip, PlanningRules.VipsOf(picture, settings)).Select(each => new IntentValue(new IntentKey(IntentKey.Pin, each), node)),
+    ];
+
+    private IntentCommand Checked(IntentCommand command)
+    {
+        var known = picture.Intent.Entries;
+        var added = command.Values.Count(value => !known.ContainsKey(value.Key));
+        return added == 0 || known.Count + added <= OperatorIntent.MaxEntries
+            ? command
+            : IntentCommand.Refused(
+                $"The cluster stores {known.Count} settings from commands, and this one would add {added}; the limit is"
+                + $" {OperatorIntent.MaxEntries}. Make the change in the configuration instead.");
+    }
+}

@@ -1,0 +1,49 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+
+namespace HaActors.Actors.Intent;
+
+/// <summary>The value of one <see cref="IntentKey"/>: a last-writer-wins register. Property names are JSON keys on disk and on the wire.</summary>
+/// <param name="Value">Empty for a tombstone, which keeps an older value from returning.</param>
+/// <param name="Stamp">Milliseconds since 1970, and always greater than the stamp of the value that the writer replaced.</param>
+/// <param name="Node">The node that received the command.</param>
+/// <param name="Seen">For each node, the latest write that the writer knew of. Distinguishes a replaced value from a conflicting one.</param>
+public sealed record IntentEntry(string Kind, string Subject, string Value, long Stamp, string Node, ImmutableArray<IntentWrite> Seen)
+{
+    private const int MaxTextLength = 300;
+
+    // More than a cluster has nodes, unless names change often. The oldest writers are dropped.
+    private const int MaxSeen = 16;
+
+    [JsonIgnore]
+    public IntentKey Key => new(Kind, Subject);
+
+    /// <summary>Whether an entry from a file or a peer can be used.</summary>
+    [JsonIgnore]
+    public bool IsValid =>
+        Kind is { Length: > 0 and <= MaxTextLength } && Subject is { Length: <= MaxTextLength } && Value is { Length: <= MaxTextLength }
+        && Node is { Length: <= MaxTextLength } && Seen is { IsDefault: false, Length: <= MaxSeen } && Seen.All(write => write?.Node is not null)
+        && Stamp >= 0 && Stamp < DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    /// <summary>The entry that replaces <paramref name="previous"/>, even if this node's clock is behind.</summary>
+    public static IntentEntry After(IntentEntry? previous, IntentKey key, string value, long nowUnixMs, string node)
+    {
+        ImmutableArray<IntentWrite> seen = previous is null
+            ? []
+            : [.. previous.Seen.Prepend(new IntentWrite(previous.Node, previous.Stamp)).DistinctBy(write => write.Node).Take(MaxSeen)];
+        return new IntentEntry(key.Kind, key.Subject, value, Math.Max(nowUnixMs, (previous?.Stamp ?? 0) + 1), node, seen);
+    }
+
+    /// <summary>A total order, so all nodes choose the same entry in whatever order they receive them.</summary>
+    public bool Supersedes(IntentEntry other) =>
+        Stamp != other.Stamp ? Stamp > other.Stamp : string.CompareOrdinal(Canonical(), other.Canonical()) > 0;
+
+    /// <summary>True if this entry changes the value of <paramref name="loser"/>, and its writer did not know of that entry.</summary>
+    public bool ConflictsWith(IntentEntry loser) =>
+        Value != loser.Value && Node != loser.Node && !Seen.Any(write => write.Node == loser.Node && write.Stamp >= loser.Stamp);
+
+    private string Canonical() => $"{Node} {Value} {string.Join(' ', Seen)}";
+}
+
+/// <summary>Identifies an earlier <see cref="IntentEntry"/> of the same key.</summary>
+public sealed record IntentWrite(string Node, long Stamp);

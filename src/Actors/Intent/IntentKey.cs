@@ -1,0 +1,33 @@
+namespace HaActors.Actors.Intent;
+
+/// <summary>One setting that operators change at run time. Keys are stored and sent to other nodes, so a kind is never renamed.</summary>
+/// <param name="Kind">A node stores and replicates kinds that it does not know.</param>
+/// <param name="Subject">The name of a node, VIP or frontend, or <c>BACKEND/SERVER</c>.</param>
+public readonly record struct IntentKey(string Kind, string Subject) : IComparable<IntentKey>
+{
+    /// <summary>Value: <see cref="OperatorIntent.Drained"/>.</summary>
+    public const string Drain = "drain";
+
+    /// <summary>Value: the name of a node.</summary>
+    public const string Pin = "pin";
+
+    /// <summary>Value: ready, drain or maint.</summary>
+    public const string ServerState = "server-state";
+
+    /// <summary>Value: 0-256.</summary>
+    public const string ServerWeight = "server-weight";
+
+    /// <summary>Value: ready or drain.</summary>
+    public const string FrontendState = "frontend-state";
+
+    /// <summary>Value: <c>HOST:PORT</c> of the node.</summary>
+    public const string Forgotten = "forgotten";
+
+    /// <summary>See <see cref="LegacyIntent"/>.</summary>
+    public const string ImportedPlan = "imported-plan";
+
+    public int CompareTo(IntentKey other) =>
+        string.CompareOrdinal(Kind, other.Kind) is var byKind and not 0 ? byKind : string.CompareOrdinal(Subject, other.Subject);
+
+    public override string ToString() => $"{Kind} {Subject}";
+}

@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Messages;
+
+namespace HaActors.Actors.Intent;
+
+/// <summary>Local messages of the <see cref="IntentActor"/>.</summary>
+public static class IntentMessages
+{
+    /// <summary>Sets values on all nodes. The reply is <see cref="Written"/>.</summary>
+    public sealed record Write(long Id, ImmutableArray<IntentValue> Values) : INodeMessage;
+
+    /// <summary>The values are applied, stored here and confirmed by the reachable nodes, except as the warning says.</summary>
+    /// <param name="Warning">Empty, or sentences for the operator.</param>
+    public sealed record Written(long Id, string Warning) : INodeMessage;
+
+    /// <summary>Merges entries that were made from the state of an earlier release.</summary>
+    public sealed record Import(ImmutableArray<IntentEntry> Entries) : INodeMessage;
+}
+
+/// <summary>A new value for a key. An empty value removes the setting.</summary>
+/// <param name="MinStamp">Lower bound for the entry's stamp, for a value that has to outrank something else.</param>
+public sealed record IntentValue(IntentKey Key, string Value, long MinStamp = 0);

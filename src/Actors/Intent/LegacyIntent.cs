@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Traffic;
+
+namespace HaActors.Actors.Intent;
+
+/// <summary>
+/// Converts the state of release 0.1 during a rolling upgrade. That release keeps drains and pins only in its plans, and replicates
+/// one record per server or frontend. Pure.
+/// </summary>
+internal static class LegacyIntent
+{
+    // The stamp of the last imported plan. Without it, an old plan that is still current would undo later commands.
+    private static readonly IntentKey Marker = new(IntentKey.ImportedPlan, "");
+
+    public static bool NeedsImport(OperatorIntent intent, Plan plan) =>
+        plan.IsLegacy && (intent.ValueOf(Marker).Split(' ', 3) is not [var origin, var epoch, var leader]
+            || !long.TryParse(origin, CultureInfo.InvariantCulture, out var originNumber)
+            || !long.TryParse(epoch, CultureInfo.InvariantCulture, out var epochNumber)
+            || plan.Stamp.IsLaterThan(new PlanStamp(originNumber, epochNumber, leader)));
+
+    /// <summary>The entries that give the intent the plan's drains and pins.</summary>
+    public static ImmutableArray<IntentEntry> FromPlan(OperatorIntent intent, Plan plan, DateTimeOffset now, string node)
+    {
+        var drains = plan.Drains.Union(intent.Drains)
+            .Select(name => new IntentValue(new IntentKey(IntentKey.Drain, name), plan.Drains.Contains(name) ? OperatorIntent.Drained : ""));
+        var pins = plan.Pins.Keys.Union(intent.Pins.Keys)
+            .Select(vip => new IntentValue(new IntentKey(IntentKey.Pin, vip), plan.Pins.GetValueOrDefault(vip, "")));
+        var marker = new IntentValue(Marker, string.Create(CultureInfo.InvariantCulture, $"{plan.Origin} {plan.Epoch} {plan.Leader}"));
+        return [.. Changes(intent, drains.Concat(pins).Append(marker), now.ToUnixTimeMilliseconds(), node)];
+    }
+
+    /// <summary>The entries for the records that are later than the intent.</summary>
+    public static ImmutableArray<IntentEntry> FromOverrides(OperatorIntent intent, IEnumerable<TrafficOverride> records) =>
+    [
+        .. from record in records
+           where record.Stamp > (intent.Overrides.Entries.GetValueOrDefault(record.Key)?.Stamp ?? 0)
+           let values = record.Backend.Length == 0
+               ? [new IntentValue(new IntentKey(IntentKey.FrontendState, record.Name), record.State)]
+               : IntentCommands.ServerValues(record.Backend, record.Name, record.State, record.Weight)
+           from entry in Changes(intent, values, record.Stamp, record.Node)
+           where entry.IsValid
+           select entry,
+    ];
+
+    private static IEnumerable<IntentEntry> Changes(OperatorIntent intent, IEnumerable<IntentValue> values, long stamp, string node) =>
+        from value in values
+        where intent.ValueOf(value.Key) != value.Value
+        select IntentEntry.After(intent.Entries.GetValueOrDefault(value.Key), value.Key, value.Value, stamp, node);
+}

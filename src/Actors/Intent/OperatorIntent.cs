@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Akka.Util;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Traffic;
+
+namespace HaActors.Actors.Intent;
+
+/// <summary>
+/// Everything that operators have commanded and that holds until they command otherwise. Immutable. Merging is commutative, associative
+/// and idempotent, and works key by key.
+/// </summary>
+public sealed class OperatorIntent : INodeMessage
+{
+    /// <summary>The value of a drain.</summary>
+    public const string Drained = "drained";
+
+    /// <summary>Limit on the keys that commands may create, including tombstones. It keeps each <see cref="IntentShard"/> within a frame.</summary>
+    public const int MaxEntries = 25_000;
+
+    public static readonly OperatorIntent Empty = new(ImmutableSortedDictionary<IntentKey, IntentEntry>.Empty);
+
+    private OperatorIntent(ImmutableSortedDictionary<IntentKey, IntentEntry> entries)
+    {
+        Entries = entries;
+        var set = entries.Values.Where(entry => entry.Value.Length > 0).ToLookup(entry => entry.Kind);
+        Drains = set[IntentKey.Drain].Select(entry => entry.Subject).ToImmutableSortedSet(StringComparer.Ordinal);
+        Pins = set[IntentKey.Pin].ToImmutableSortedDictionary(entry => entry.Subject, entry => entry.Value, StringComparer.Ordinal);
+        Forgotten = [.. set[IntentKey.Forgotten].Select(entry => new Absence(entry.Subject, entry.Value, entry.Stamp, IsExpected: true))];
+        Overrides = OverrideTable.Empty.With(OverridesOf(entries.Values).Where(each => each.IsWhole));
+        Digest = entries.Values.Sum(entry =>
+            (long)MurmurHash.StringHash(string.Create(CultureInfo.InvariantCulture, $"{entry.Key} {entry.Value} {entry.Stamp}")));
+    }
+
+    public ImmutableSortedDictionary<IntentKey, IntentEntry> Entries { get; }
+
+    public ImmutableSortedSet<string> Drains { get; }
+
+    /// <summary>Node by VIP.</summary>
+    public ImmutableSortedDictionary<string, string> Pins { get; }
+
+    public ImmutableArray<Absence> Forgotten { get; }
+
+    /// <summary>The states and weights of servers and frontends.</summary>
+    public OverrideTable Overrides { get; }
+
+    /// <summary>Equal on nodes that have the same entries.</summary>
+    public long Digest { get; }
+
+    /// <summary>Empty if the key is not set.</summary>
+    public string ValueOf(IntentKey key) => Entries.GetValueOrDefault(key)?.Value ?? "";
+
+    /// <summary>Returns this instance if no entry is newer.</summary>
+    public OperatorIntent Merge(IEnumerable<IntentEntry> entries) =>
+        IntentShard.Merge(Entries, entries) is var merged && ReferenceEquals(merged, Entries) ? this : new OperatorIntent(merged);
+
+    private static IEnumerable<TrafficOverride> OverridesOf(IEnumerable<IntentEntry> entries) =>
+        from entry in entries
+        where entry.Kind is IntentKey.ServerState or IntentKey.ServerWeight or IntentKey.FrontendState
+        group entry by entry.Kind == IntentKey.FrontendState ? $"/{entry.Subject}" : entry.Subject into fields
+        let slash = fields.Key.IndexOf('/')
+        where slash >= 0
+        let state = fields.FirstOrDefault(entry => entry.Kind != IntentKey.ServerWeight)?.Value
+        let weight = fields.FirstOrDefault(entry => entry.Kind == IntentKey.ServerWeight)?.Value
+        let latest = fields.MaxBy(entry => entry.Stamp)!
+        select new TrafficOverride(
+            fields.Key[..slash],
+            fields.Key[(slash + 1)..],
+            string.IsNullOrEmpty(state) ? TrafficOverride.NoState : state,
+            int.TryParse(weight, CultureInfo.InvariantCulture, out var number) ? number : TrafficOverride.AsConfigured,
+            latest.Stamp,
+            latest.Node);
+}

@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Redundancy;
+
+namespace HaActors.Actors.Vip;
+
+/// <summary>What the heartbeats on the VIPs' segments show of the other nodes. They do not depend on the cluster port.</summary>
+/// <param name="Phases">By IP address. A node whose heartbeats never arrived has no entry.</param>
+public sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phases) : INodeMessage
+{
+    public static readonly PeerLiveness Unknown = new(ImmutableDictionary<string, PeerPhase>.Empty);
+
+    /// <summary>True if the process of at least one other node is running.</summary>
+    public bool IsAnyAlive => Phases.Keys.Any(IsAlive);
+
+    public PeerLiveness With(NodeLife life) =>
+        new(Phases.SetItems(life.Addresses.Select(address => KeyValuePair.Create(address.ToString(), life.Phase))));
+
+    public bool IsAlive(string? address) => address is not null && Phases.ContainsKey(address) && !HasEnded(address);
+
+    public bool HasEnded(string address) => Phases.TryGetValue(address, out var phase) && phase is PeerPhase.Gone or PeerPhase.Dead;
+
+    /// <summary>True if the machines of more than half of the members do not respond. The cluster takes seconds to notice that.</summary>
+    public bool IsCutOff(NodeView view) =>
+        view.Nodes.Values.Count(node => node.Address.Host is { } host && Phases.TryGetValue(host, out var phase) && phase == PeerPhase.Dead)
+        * 2 > view.Nodes.Count;
+}

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Vip;
+
+/// <summary>Selects this node's preference for a VIP from the plan, or from a fallback ranking. Owned by the VIP supervisor.</summary>
+internal sealed class PreferenceSelector(ServiceSettings settings, PlanMemory memory, OutsideNodes outside)
+{
+    private readonly ImmutableDictionary<string, ImmutableArray<string>> _derived = FallbackRanking.For(settings);
+    private readonly string _self = settings.Node.Name;
+    private ImmutableDictionary<string, ClusterMessages.ForeignVip> _foreign = ImmutableDictionary<string, ClusterMessages.ForeignVip>.Empty;
+    private HashSet<string> _possiblyOutside = [];
+    private ClusterPicture? _picture;
+    private bool _hasMajority;
+
+    public ServiceSettings Settings { get; set; } = settings;
+
+    public PeerLiveness Peers { get; set; } = PeerLiveness.Unknown;
+
+    /// <summary>True if the heartbeats have shown for a while that this node is in a minority.</summary>
+    public bool IsCutOff { get; set; }
+
+    public void Update(ClusterPicture picture)
+    {
+        (_picture, _foreign) = (picture, picture.Foreign());
+
+        // A node of an earlier release outside the cluster does not protect its VIPs, so a planned priority would preempt it.
+        _possiblyOutside = picture.View.IsAlone || outside.AreThere
+            ? [.. Settings.Vips.Select(vip => vip.Name).Except(outside.AreThere ? picture.Owners().Keys : _foreign.Keys)]
+            : [];
+
+        // Half of the site is enough for a node that was part of it or has had clients, but not for one that booted behind a closed port.
+        var share = Quorum.Share(picture, Settings.Seeds);
+        memory.HasServed |= share == SiteShare.Majority || picture.Reports.GetValueOrDefault(_self)?.Load?.BytesIn > 0;
+        _hasMajority = share == SiteShare.Majority || (share == SiteShare.Half && memory.HasServed);
+    }
+
+    /// <param name="followsPlan">False while this node is not a settled member.</param>
+    public VipMessages.SetPreference Select(VipSettings vip, bool isMaster, bool followsPlan)
+    {
+        var standing = StandingFor(vip);
+        if (followsPlan && _picture is { Plan: var plan } picture && plan.Includes(_self)
+            && plan.Rankings.GetValueOrDefault(vip.Name) is { } ranking
+            && (ranking.IsSpared || isMaster || !_possiblyOutside.Contains(vip.Name)))
+        {
+            var planned = ServiceRules.InTime(vip, PreferenceRules.Planned(plan, ranking, _self), isMaster, Settings, picture);
+            var hasWeightedSuccessor = ranking.Nodes is [var first, ..] && picture.IsHeard(first) && HasWeightedTrack(vip);
+            return OwnerProtection.ForPlan(
+                isMaster || planned.Priority != RankPriority.HighestPlanned ? planned : WithOwner(planned, vip, picture),
+                ranking,
+                standing with { HasWeightedSuccessor = hasWeightedSuccessor });
+        }
+
+        var last = _picture is { Plan.Epoch: > 0 } ? _picture.Plan : memory.Last;
+        return OwnerProtection.ForFallback(
+            PreferenceRules.Fallback(last.Rankings.GetValueOrDefault(vip.Name), _derived[vip.Name], _self), standing);
+    }
+
+    private VipMessages.SetPreference WithOwner(VipMessages.SetPreference first, VipSettings vip, ClusterPicture picture)
+    {
+        if (picture.Owners().GetValueOrDefault(vip.Name) is not { } owner || owner == _self)
+            return first with { Owner = _foreign.GetValueOrDefault(vip.Name)?.Address };
+
+        // The plan was made while the owner was away. The next one starts from what that node serves.
+        return picture.Plan.Includes(owner)
+            ? first with { Owner = owner }
+            : first with { MustWait = true, Cause = $"{first.Cause}; waits for a plan that includes the owner {owner}" };
+    }
+
+    private OwnerStanding StandingFor(VipSettings vip)
+    {
+        var failed = _picture?.Reports.GetValueOrDefault(_self)?.FailedBackends ?? [];
+        return new OwnerStanding(_hasMajority && !IsCutOff, !vip.Requires.Any(failed.Contains))
+        {
+            IsDrained = _picture?.Drains.Contains(_self) == true,
+            HasLivePeer = Peers.IsAnyAlive,
+        };
+    }
+
+    private bool HasWeightedTrack(VipSettings vip) => Settings.Tracks.Any(track => track.Weight != 0 && vip.Track.Contains(track.Name));
+}

@@ -1,0 +1,132 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using HaActors.Actors.Intent;
+using HaActors.Host.Logging;
+using HaActors.Net.Native;
+using HaActors.Net.Status;
+
+namespace HaActors.Host.State;
+
+/// <summary>Stores the operator intent as JSON in the state folder. Thread-safe.</summary>
+/// <param name="cluster">The cluster's name. A machine that moves to another cluster must not bring its drains and pins along.</param>
+internal sealed class IntentFile(string path, string cluster, NodeProblems problems) : IIntentStore
+{
+    public const string Name = "intent.json";
+
+    private const int Format = 1;
+    private const string Source = "state";
+
+    // Long enough for an operator to see it after a restart at night.
+    private static readonly TimeSpan UnreadableNotice = TimeSpan.FromHours(12);
+
+    private readonly Lock _lock = new();
+    private Task<string?> _saving = Task.FromResult<string?>(null);
+    private OperatorIntent? _saved;
+    private OperatorIntent _latest = OperatorIntent.Empty;
+    private bool _isFailing;
+
+    /// <summary>The intent of this process, with what an earlier one has stored.</summary>
+    public static IntentMemory Open(string cluster, NodeProblems problems)
+    {
+        if (StateFolder.PathOf(Name) is not { } path)
+        {
+            HostLog.Current.Info(Source, $"{StateFolder.Variable} is not set: operator commands and bans are lost if all nodes stop");
+            return new IntentMemory();
+        }
+
+        var file = new IntentFile(path, cluster, problems);
+        return new IntentMemory { Store = file, Current = file.Read() };
+    }
+
+    /// <summary>Empty if there is no usable file. An unusable one is renamed, so that the next save does not destroy it.</summary>
+    public OperatorIntent Read()
+    {
+        try
+        {
+            return File.Exists(path) ? Parse(File.ReadAllBytes(path)) : OperatorIntent.Empty;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
+        {
+            var text = $"Cannot load {path}: {error.Message.TrimEnd('.')}. {SetAside()} Check the drains, pins and server states.";
+            HostLog.Current.Warning(Source, text);
+            problems.Raise(Source, Name, text, lifetime: UnreadableNotice);
+            return OperatorIntent.Empty;
+        }
+    }
+
+    public Task<string?> SaveAsync(OperatorIntent intent)
+    {
+        lock (_lock)
+        {
+            _latest = intent;
+            return _saving = _saving.ContinueWith(_ => SaveLatest(), TaskScheduler.Default);
+        }
+    }
+
+    private OperatorIntent Parse(byte[] bytes)
+    {
+        var format = JsonSerializer.Deserialize(bytes, IntentJson.Default.IntentHeader)?.Format;
+        if (format != Format)
+            throw new InvalidDataException($"it has format {format}, and this release reads format {Format}");
+
+        var content = JsonSerializer.Deserialize(bytes, IntentJson.Default.IntentContent)!;
+        if (content.Cluster != cluster)
+            throw new InvalidDataException($"it belongs to the cluster {Printable.Of(content.Cluster)}, and ha.cluster.name is {cluster}");
+
+        return Array.FindIndex(content.Entries, entry => entry is not { IsValid: true }) is var invalid and >= 0
+            ? throw new InvalidDataException($"entry {invalid + 1} is invalid")
+            : OperatorIntent.Empty.Merge(content.Entries);
+    }
+
+    private string SetAside()
+    {
+        try
+        {
+            File.Move(path, $"{path}.rejected", overwrite: true);
+            return $"It was renamed to {Name}.rejected.";
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "It cannot be renamed either.";
+        }
+    }
+
+    // Saves that queued up behind a slow disk are served by one write.
+    private string? SaveLatest()
+    {
+        var intent = Volatile.Read(ref _latest);
+        if (ReferenceEquals(intent, _saved))
+            return null;
+
+        try
+        {
+            var content = new IntentContent(Format, cluster, [.. intent.Entries.Values]);
+            AtomicFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(content, IntentJson.Default.IntentContent));
+            (_saved, _isFailing) = (intent, false);
+            problems.Clear("disk", path);
+            return null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            var text = $"Cannot write {path}: {error.Message.TrimEnd('.')}. This node forgets recent operator commands when it restarts.";
+            if (!_isFailing)
+                HostLog.Current.Warning(Source, text);
+            _isFailing = true;
+            problems.Raise("disk", path, text);
+            return text;
+        }
+    }
+}
+
+internal sealed record IntentHeader(int Format);
+
+internal sealed record IntentContent(int Format, string Cluster, IntentEntry[] Entries);
+
+[JsonSourceGenerationOptions(
+    RespectRequiredConstructorParameters = true,
+    RespectNullableAnnotations = true,
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    WriteIndented = true)]
+[JsonSerializable(typeof(IntentHeader))]
+[JsonSerializable(typeof(IntentContent))]
+internal sealed partial class IntentJson : JsonSerializerContext;

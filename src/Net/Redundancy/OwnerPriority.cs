@@ -1,0 +1,23 @@
+namespace HaActors.Net.Redundancy;
+
+/// <summary>
+/// The highest VRRP priorities, which are reserved for owners. A backup stays below every healthy owner until that owner has agreed to a
+/// handover. No plan, lost message or partition of the cluster network can therefore make it preempt one.
+/// </summary>
+public static class OwnerPriority
+{
+    /// <summary>The owner that the plan ranks first, or its successor during a handover. 255 is reserved (RFC 9568 section 5.2.4).</summary>
+    public const byte Planned = 254;
+
+    /// <summary>An owner that the plan does not rank first, such as the successor of a failed node.</summary>
+    public const byte Holding = 253;
+
+    /// <summary>An owner that may have been replaced without noticing: it is in a minority, has no plan, or was stalled.</summary>
+    public const byte Provisional = 252;
+
+    /// <summary>A backup that the plan ranks first, without the owner's agreement. It wins an address that no node of ours holds.</summary>
+    public const byte Claiming = 251;
+
+    /// <summary>Upper bound for all other backups.</summary>
+    public const byte MaxBackup = 250;
+}

@@ -1,0 +1,39 @@
+namespace HaActors.Net.Redundancy.Runtime;
+
+/// <summary>
+/// Lowers this node's Masters to <see cref="OwnerPriority.Provisional"/> after a stall that outlasted their addresses. A successor that
+/// took over meanwhile has the clients by now, and must not be preempted without a handover. Runs on the redundancy thread.
+/// </summary>
+internal sealed class StallDemotion(VipTable vips, VipStepper stepper)
+{
+    // A successor replies to the first advert with a lower priority, so this only has to cover a few lost frames.
+    private static readonly long Duration = Ticks.PerSecond;
+
+    private long _restoreAt = TimerTable.Never;
+
+    public void Demote(long now)
+    {
+        _restoreAt = now + Duration;
+        SetStalled(true);
+    }
+
+    /// <summary>Restores the Masters that nobody has replaced. A replaced one is restored by its next planned priority.</summary>
+    public void RestoreIfDue(long now)
+    {
+        if (now < _restoreAt)
+            return;
+        _restoreAt = TimerTable.Never;
+        SetStalled(false);
+    }
+
+    private void SetStalled(bool wasStalled)
+    {
+        for (var slot = 0; slot < vips.BySlot.Count; slot++)
+        {
+            if (vips.BySlot[slot] is not { State.State: VipState.Master, IsClosing: false } machine)
+                continue;
+            machine.WasStalled = wasStalled;
+            stepper.Step(machine, RedundancyEvent.NewPriority(machine.Effective, false));
+        }
+    }
+}

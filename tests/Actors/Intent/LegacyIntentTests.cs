@@ -1,0 +1,56 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Intent;
+using HaActors.Actors.Tests.Cluster;
+using HaActors.Actors.Traffic;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Tests.Intent;
+
+public sealed class LegacyIntentTests
+{
+    private static readonly Plan Legacy = Plan.None with { Epoch = 5, Leader = "old", Drains = ["h3"], Pins = Plan.None.Pins.Add("v1", "h2") };
+
+    [Fact]
+    public void Plan_of_the_earlier_release_replaces_drains_and_pins()
+    {
+        var intent = Import(OperatorIntent.Empty.With(IntentKey.Drain, "h1", OperatorIntent.Drained), Legacy);
+
+        Assert.Equal(["h3"], intent.Drains);
+        Assert.Equal(Legacy.Pins, intent.Pins);
+    }
+
+    [Fact]
+    public void Imported_plan_does_not_undo_a_later_command()
+    {
+        var intent = Import(OperatorIntent.Empty, Legacy).With(IntentKey.Drain, "h3", "");
+
+        Assert.False(LegacyIntent.NeedsImport(intent, Legacy));
+        Assert.False(LegacyIntent.NeedsImport(intent, Legacy with { Epoch = 4 }));
+        Assert.True(LegacyIntent.NeedsImport(intent, Legacy with { Epoch = 6 }));
+    }
+
+    [Fact]
+    public void Leader_does_not_plan_before_the_import()
+    {
+        var picture = Pictures.Of(3, Legacy);
+
+        Assert.False(PlanningRules.MayPlan(picture, waited: true));
+        Assert.True(PlanningRules.MayPlan(picture with { Intent = Import(OperatorIntent.Empty, Legacy) }, waited: true));
+    }
+
+    [Fact]
+    public void Records_are_imported_and_their_echo_changes_nothing()
+    {
+        TrafficOverride[] records = [new("", "www", "drain", -1, 7, "h2"), new("app", "s1", "maint", 50, 9, "h2")];
+
+        var intent = OperatorIntent.Empty.Merge(LegacyIntent.FromOverrides(OperatorIntent.Empty, records));
+        var later = intent.With(IntentKey.ServerState, "app/s1", "ready", now: 10);
+
+        Assert.Equal(records, intent.Overrides.Entries.Values);
+        Assert.Empty(LegacyIntent.FromOverrides(later, records));
+        Assert.Equal((AdminState.Ready, 50), (later.Overrides.StateOf("app", "s1"), later.Overrides.WeightOf("app", "s1", 100)));
+    }
+
+    private static OperatorIntent Import(OperatorIntent intent, Plan plan) =>
+        intent.Merge(LegacyIntent.FromPlan(intent, plan, DateTimeOffset.UnixEpoch, "h1"));
+}

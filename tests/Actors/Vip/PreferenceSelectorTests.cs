@@ -1,0 +1,106 @@
+using System.Net;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Tests.Cluster;
+using HaActors.Actors.Vip;
+using HaActors.Net.Model;
+using HaActors.Net.Redundancy;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Vip;
+
+public sealed class PreferenceSelectorTests
+{
+    private static readonly VipSettings Vip = Samples.Vip("v1") with { Requires = ["app"] };
+
+    private readonly PlanMemory _memory = new();
+
+    [Fact]
+    public void Owner_outside_the_cluster_stays_above_the_node_that_the_majority_ranks_first()
+    {
+        var outside = Selector(seeds: 3, ClusterPicture.Empty(Pictures.Of(1).View.Self)).Select(Vip, isMaster: true, followsPlan: false);
+
+        Assert.Equal(OwnerPriority.Provisional, outside.WhileMaster);
+        Assert.False(outside.YieldsOnTimeout);
+    }
+
+    [Fact]
+    public void Unhealthy_owner_without_a_plan_steps_back()
+    {
+        var picture = Pictures.Of(1).Reporting("h1", report => report with { FailedBackends = ["app"] });
+
+        Assert.Equal(RankPriority.Spared, Selector(seeds: 3, picture).Select(Vip, isMaster: true, followsPlan: false).WhileMaster);
+    }
+
+    [Theory]
+    [InlineData(1, 1, OwnerPriority.Planned)]
+    [InlineData(2, 3, OwnerPriority.Planned)]
+    [InlineData(1, 2, OwnerPriority.Provisional)]
+    [InlineData(1, 3, OwnerPriority.Provisional)]
+    [InlineData(2, 5, OwnerPriority.Provisional)]
+    public void Node_that_starts_in_a_minority_owns_provisionally(int members, int seeds, byte priority) =>
+        Assert.Equal(priority, Selector(seeds, Pictures.Of(members, PlanFor("h1"))).Select(Vip, true, true).WhileMaster);
+
+    [Fact]
+    public void Survivor_of_a_pair_keeps_the_full_priority()
+    {
+        var selector = Selector(seeds: 2, Pictures.Of(2, PlanFor("h1", "h2")));
+
+        selector.Update(Pictures.Of(1, PlanFor("h1")));
+
+        Assert.Equal(OwnerPriority.Planned, selector.Select(Vip, true, true).WhileMaster);
+    }
+
+    [Fact]
+    public void Owner_that_returns_keeps_its_address_under_a_plan_that_was_made_without_it()
+    {
+        var preference = Selector(seeds: 3, Pictures.Of(3, PlanFor("h2", "h3"))).Select(Vip, isMaster: true, followsPlan: true);
+
+        Assert.Equal((OwnerPriority.Provisional, false), (preference.WhileMaster, preference.YieldsOnTimeout));
+    }
+
+    [Theory]
+    [InlineData("h2", false)]
+    [InlineData("h3", true)]
+    public void First_node_waits_for_a_plan_that_includes_the_owner(string owner, bool mustWait)
+    {
+        var picture = Pictures.Of(3, PlanFor("h1", "h2")).Owning("h1").Owning(owner, "v1");
+
+        Assert.Equal(mustWait, Selector(seeds: 3, picture).Select(Vip, isMaster: false, followsPlan: true).MustWait);
+    }
+
+    [Theory]
+    [InlineData(PeerPhase.Beating, OwnerPriority.Provisional)]
+    [InlineData(PeerPhase.Dead, RankPriority.Spared)]
+    public void Drained_lone_owner_steps_back_only_if_no_other_node_is_alive(PeerPhase peer, byte priority)
+    {
+        var plan = PlanFor("h1");
+        var selector = Selector(seeds: 2, Pictures.Of(1, plan with { Rankings = plan.Rankings.SetItem("v1", plan.Rankings["v1"] with { IsSpared = true }) }));
+        selector.Peers = PeerLiveness.Unknown.With(new NodeLife([IPAddress.Parse("127.77.0.12")], peer));
+
+        Assert.Equal(priority, selector.Select(Vip, true, true).WhileMaster);
+    }
+
+    [Fact]
+    public void Healthy_owner_waits_for_the_handover_without_a_timeout()
+    {
+        var preference = Selector(seeds: 3, Pictures.Of(3, PlanFor("h2", "h3", "h1"))).Select(Vip, true, true);
+
+        Assert.Equal(new VipMessages.SetPreference(RankPriority.Planned(2, 3), OwnerPriority.Holding, preference.Cause), preference);
+    }
+
+    private static Plan PlanFor(params string[] nodes) => Plan.None with
+    {
+        Epoch = 1,
+        Members = [.. nodes],
+        Rankings = Plan.None.Rankings.Add("v1", new VipRanking([.. nodes], "test")),
+    };
+
+    private PreferenceSelector Selector(int seeds, ClusterPicture picture)
+    {
+        var settings = Samples.Settings("h1", [Vip]) with { Seeds = [.. Enumerable.Range(1, seeds).Select(i => $"127.77.0.{10 + i}:1")] };
+        var selector = new PreferenceSelector(settings, _memory, new OutsideNodes());
+        selector.Update(picture);
+        return selector;
+    }
+}

@@ -1,0 +1,69 @@
+using HaActors.Actors.Intent;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+
+namespace HaActors.Cluster.Tests;
+
+public sealed class IntentTests
+{
+    [Fact]
+    public async Task Commands_from_both_sides_of_a_partition_merge_and_a_conflict_names_the_loser()
+    {
+        await using var cluster = new TestCluster { CanBeCut = true };
+        await cluster.StartAsync(3);
+        await cluster.AllUpAsync();
+
+        await cluster.CutOffAsync("h3", async () =>
+        {
+            await SetAsync(cluster["h3"], "s1", AdminState.Maint, null);
+            await SetAsync(cluster["h3"], "s2", AdminState.Maint, null);
+            await SetAsync(cluster["h1"], "s1", null, 50);
+            await SetAsync(cluster["h1"], "s2", AdminState.Drain, null);
+        });
+
+        await TestCluster.UntilAsync(
+            () => cluster.Living.Select(node => node.Intent.Current.Overrides).All(servers =>
+                (servers.StateOf("app", "s1"), servers.WeightOf("app", "s1", 100), servers.StateOf("app", "s2")) == (AdminState.Maint, 50, AdminState.Drain)),
+            "all nodes have the commands of both sides");
+        await TestCluster.UntilAsync(async () => (await ConflictsAsync(cluster["h2"])).Any(), "the conflict is an event");
+        Assert.Contains("server-state app/s2: \"maint\" from h3 was discarded", Assert.Single(await ConflictsAsync(cluster["h2"])));
+    }
+
+    [Fact]
+    public async Task Stored_intent_of_one_node_reaches_all_and_is_planned()
+    {
+        var stored = OperatorIntent.Empty.Merge(
+            [IntentEntry.After(null, new IntentKey(IntentKey.Drain, "h2"), OperatorIntent.Drained, 1, "h3")]);
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(2);
+
+        cluster.Start("h3", intent: stored);
+
+        await TestCluster.UntilAsync(() => cluster.Loads().GetValueOrDefault("h3") == 3 && !cluster.Loads().ContainsKey("h2"), "h2 is drained");
+    }
+
+    [Fact]
+    public async Task Acknowledged_command_is_on_every_reachable_node()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(3);
+        await cluster.AllUpAsync();
+        await cluster.AgreedVipsAsync();
+
+        await SetAsync(cluster["h3"], "s1", AdminState.Maint, null);
+        await cluster.CrashAsync("h3");
+
+        await TestCluster.UntilAsync(
+            () => cluster.Living.All(node => node.Intent.Current.Overrides.StateOf("app", "s1") == AdminState.Maint), "the others have it");
+    }
+
+    private static async Task SetAsync(TestNode node, string server, AdminState? state, int? weight)
+    {
+        var result = await node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", server, state, weight));
+        Assert.True(result.Accepted, result.Text);
+    }
+
+    private static async Task<IEnumerable<string>> ConflictsAsync(TestNode node) =>
+        (await node.AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(1000, "", 0))).Rows
+        .Select(row => row.Text).Where(text => text.StartsWith("Conflicting", StringComparison.Ordinal));
+}

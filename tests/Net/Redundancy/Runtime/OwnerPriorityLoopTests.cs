@@ -1,0 +1,58 @@
+using HaActors.Net.Model;
+using HaActors.Net.Redundancy;
+using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
+
+namespace HaActors.Net.Tests.Redundancy.Runtime;
+
+public sealed class OwnerPriorityLoopTests : IDisposable
+{
+    // Longer than the lifetime of an address.
+    private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(1100);
+
+    private readonly LoopUnderTest _test = new();
+
+    private byte Priority => _test.Link.ByVrid[51]!.State.Priority;
+
+    public void Dispose() => _test.Dispose();
+
+    [Fact]
+    public void Owner_yields_to_its_successor_after_a_long_stall()
+    {
+        StallAsOwner();
+
+        _test.Hear(OwnerPriority.Holding);
+
+        Assert.Equal((VipState.Backup, OwnerPriority.Provisional), (_test.StateOf(51), Priority));
+    }
+
+    [Fact]
+    public void Stalled_owner_that_was_not_replaced_regains_its_priority()
+    {
+        StallAsOwner();
+
+        _test.Loop.Pass();
+
+        Assert.Equal(OwnerPriority.Provisional, Priority);
+        _test.PassUntil(() => Priority == OwnerPriority.Planned);
+    }
+
+    [Theory]
+    [InlineData(214, OwnerPriority.MaxBackup)]
+    [InlineData(OwnerPriority.Claiming, OwnerPriority.Claiming)]
+    [InlineData(OwnerPriority.Holding, OwnerPriority.Holding)]
+    public void Positive_track_weight_does_not_reorder_the_owner_priorities(byte planned, byte effective)
+    {
+        _test.Vips.SetTrack("uplink", new TrackEffect(false, 50), "");
+
+        _test.Vips.Open(Vip() with { Track = ["uplink"] }, planned, _test.Link);
+
+        Assert.Equal(effective, Priority);
+    }
+
+    private void StallAsOwner()
+    {
+        _test.Vips.Open(Vip(), OwnerPriority.Planned, _test.Link);
+        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        Thread.Sleep(Stall);
+    }
+}
