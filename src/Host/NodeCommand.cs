@@ -71,7 +71,8 @@ internal static class NodeCommand
             signals.ReopenRequested += () => SessionLogs.Reopen(log);
             var forwarding = new KernelForwarding(news, text => HostLog.Current.Warning("forward", text), problems: problems);
             var nodeSettings = reloader.Current.Services.Node;
-            var proxy = new DataPlane(log: log, bufferSize: nodeSettings.BufferSize, http2MemoryMegabytes: nodeSettings.Http2MemoryMegabytes);
+            var proxy = new DataPlane(
+                log: log, bufferSize: nodeSettings.BufferSize, http2MemoryMegabytes: nodeSettings.Http2MemoryMegabytes);
             dataPlane = new TwoPlanes(proxy, forwarding);
             bans = new KernelBans(dataPlane.Guard, news, text => HostLog.Current.Write(LogLevelName.Info, "bans", text));
             handover = StartHandover(reloader.Current, arp, news);

@@ -54,7 +54,7 @@ internal sealed unsafe class Pump
     /// <summary>Records what passes, and has what must pass again after <see cref="Rewind"/>. Set after <see cref="Begin"/>.</summary>
     public BodyReplay? Replay { get; set; }
 
-    /// <summary>The whole body has passed from one HTTP/2 stream to another, and the source has not ended yet. Trailers may follow.</summary>
+    /// <summary>The whole body has passed between two HTTP/2 streams, and the source may still send trailers.</summary>
     public bool AwaitsTrailers => _sink?.Stream is { AwaitsSource: true };
 
     /// <summary>Bytes that were read since the last call.</summary>

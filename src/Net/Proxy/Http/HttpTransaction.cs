@@ -78,7 +78,8 @@ internal sealed class HttpTransaction : IExchangeOwner
 
     // A side is judged while bytes wait for it, or while it could speak and is not held up by the other side.
     private long ClientDeadline =>
-        Answer.Body.IsBlocked || ((!Request.Body.IsAllRead || Request.Body.AwaitsTrailers) && !Request.Body.IsOver && !Request.Body.IsBlocked)
+        Answer.Body.IsBlocked
+        || ((!Request.Body.IsAllRead || Request.Body.AwaitsTrailers) && !Request.Body.IsOver && !Request.Body.IsBlocked)
             ? _session.Client.LastActive + _session.Frontend.ClientTimeout
             : long.MaxValue;
 

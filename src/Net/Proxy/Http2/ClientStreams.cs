@@ -163,14 +163,12 @@ internal sealed class ClientStreams(EventLoop loop) : Http2Connection(loop)
             return;
         }
 
-        // GOAWAY has said that it will not be looked at.
-        if (_isClosing)
-            return;
         LastStream = stream;
         request.End(hasBody: !isEnd);
         if (request.IsMalformed || DependsOnItself)
             Refuse(stream, Http2Error.Protocol);
-        else if (Count >= MostStreams)
+        // The request may have crossed our last GOAWAY. Its further frames must not end the streams that are still served.
+        else if (Count >= MostStreams || _isClosing)
             Refuse(stream, Http2Error.RefusedStream);
         else
             Loop.Streams.Sessions.Rent().Start(_owner, this, stream, request, isEnd);

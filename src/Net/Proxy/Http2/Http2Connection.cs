@@ -21,6 +21,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
     private int[]? _closed;     // streams that we have closed last, about which the peer may not know yet; made for the first one
     private int _closedCount;
     private bool _hasSaidLast;
+    private int _goAwayStream;      // a later GOAWAY must not name a higher one (RFC 9113 section 6.8)
 
     protected Http2Connection(EventLoop loop)
         : base(loop)
@@ -135,8 +136,10 @@ internal abstract unsafe class Http2Connection : Http2Sender
     /// <summary>Tells the peer which of its streams was the last that is served.</summary>
     protected void SayLast(Http2Error error)
     {
+        if (!_hasSaidLast)
+            _goAwayStream = IsPeerClient ? LastStream : 0;
         if (!_hasSaidLast || error != Http2Error.None)
-            Say(FrameType.GoAway, 0, IsPeerClient ? (uint)LastStream : 0, (uint)error, length: 8);
+            Say(FrameType.GoAway, 0, (uint)_goAwayStream, (uint)error, length: 8);
         _hasSaidLast = true;
     }
 

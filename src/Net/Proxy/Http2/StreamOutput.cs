@@ -256,7 +256,6 @@ internal struct StreamOutput
             return;
         }
 
-        // The encoded form of a field is at most two bytes longer than its line, and only if the line is long.
         var block = new HeadBlock(carrier.Output.NextHeaderBlock(trailers.Length + MaxGrowth), carrier.Fields, carrier.MustResizeTable);
         block.AddFields(trailers);
         carrier.WriteHeaders(stream, block.Length, isEnd: true);

@@ -20,14 +20,14 @@ internal sealed class ViolationLog
     // The counters are read about once a second. The log needs an example of each violation, not every case.
     private const int MaxPending = 256;
 
-    private readonly ConcurrentQueue<(bool IsServer, string Name, Http2Violation Violation, SocketName Peer, FrameHeader? Frame)> _pending = [];
+    private readonly ConcurrentQueue<Entry> _pending = [];
     private readonly Dictionary<(bool IsServer, string Name, Http2Violation Violation), ViolationReport> _reports = [];
 
     /// <summary>Called by any loop.</summary>
     public void Add(bool isServer, string name, Http2Violation violation, in SocketName peer, FrameHeader? frame)
     {
         if (_pending.Count < MaxPending)
-            _pending.Enqueue((isServer, name, violation, peer, frame));
+            _pending.Enqueue(new Entry(isServer, name, violation, peer, frame));
     }
 
     /// <summary>Called by one thread at a time.</summary>
@@ -43,4 +43,6 @@ internal sealed class ViolationLog
 
         return [.. _reports.Values];
     }
+
+    private readonly record struct Entry(bool IsServer, string Name, Http2Violation Violation, SocketName Peer, FrameHeader? Frame);
 }

@@ -63,6 +63,23 @@ public sealed class HeaderFramingTests
     }
 
     [Fact]
+    public void Request_that_was_overtaken_gets_a_higher_stream_id()
+    {
+        using var plane = new HttpPlane(pool: Http2Call.Pool);
+        // A WebSocket has to wait for the server's SETTINGS, and an ordinary request does not.
+        plane.Connect().Say("GET / HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a\r\n\r\n");
+        var socket = plane.Accept();
+        LoopbackPlane.Until(() => plane.S1.Sessions == 1, "the WebSocket has its stream");
+        plane.Connect().Say(HttpPlane.Get);
+        LoopbackPlane.Until(() => plane.S1.Sessions == 2, "the other request has its stream");
+
+        var server = FrameClient.Of(socket, (Http2Setting.EnableConnectProtocol, 1));
+
+        Assert.StartsWith("HEADERS 3 end :method=GET", server.Next());
+        Assert.StartsWith("HEADERS 5 :method=CONNECT", server.Next());
+    }
+
+    [Fact]
     public void Request_with_content_length_keeps_its_trailers()
     {
         using var call = new Http2Call();

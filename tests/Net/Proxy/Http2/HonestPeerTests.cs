@@ -96,6 +96,20 @@ public sealed class HonestPeerTests
     }
 
     [Fact]
+    public void Request_that_crosses_the_last_goaway_does_not_end_other_calls()
+    {
+        using var call = new Http2Call();
+        call.Plane.Plane.CloseFrontend("www");
+        call.Client.Hears("GOAWAY None", "GOAWAY None");
+
+        call.Client.Ask(3, isEnd: false, Http2Call.Request);
+        call.Client.Say(3, "body");
+
+        call.Client.Hears("RST_STREAM 3 RefusedStream");
+        call.Respond();
+    }
+
+    [Fact]
     public void Oversized_head_fails_only_its_own_stream()
     {
         var oversized = $"x={new string('~', 40_000)}";
@@ -119,7 +133,8 @@ public sealed class HonestPeerTests
     [InlineData(true, true)]
     public async Task Quiet_grpc_call_outlasts_the_client_and_server_timeouts(bool isRequestComplete, bool hasResponseBegun)
     {
-        using var call = new Http2Call(isRequestComplete, new TrafficTimeouts(LoopbackPlane.Patience, Short, Short) { Tunnel = TimeSpan.FromHours(1) });
+        var timeouts = new TrafficTimeouts(LoopbackPlane.Patience, Short, Short) { Tunnel = TimeSpan.FromHours(1) };
+        using var call = new Http2Call(isRequestComplete, timeouts);
         if (hasResponseBegun)
             call.Respond();
         await Task.Delay(2 * Short);
@@ -136,7 +151,8 @@ public sealed class HonestPeerTests
     public void Tunnel_timeout_ends_a_quiet_event_stream_and_no_other_response(string type, bool isTunnel)
     {
         var (server, tunnel) = isTunnel ? (TimeSpan.FromHours(1), Short * 5) : (Short * 5, TimeSpan.FromHours(1));
-        using var plane = new HttpPlane(timeouts: new TrafficTimeouts(LoopbackPlane.Patience, LoopbackPlane.Patience, server) { Tunnel = tunnel });
+        var timeouts = new TrafficTimeouts(LoopbackPlane.Patience, LoopbackPlane.Patience, server) { Tunnel = tunnel };
+        using var plane = new HttpPlane(timeouts: timeouts);
         plane.Ask().Server.Say($"HTTP/1.1 200 OK\r\nContent-Type: {type}\r\nTransfer-Encoding: chunked\r\n\r\n");
         Assert.Contains(" sD-- ", plane.Line());
     }

@@ -1,6 +1,5 @@
 using HaActors.Net.Model;
 using HaActors.Net.Tests.Proxy.Http;
-using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Tests.Proxy.Http2;
 
@@ -9,7 +8,8 @@ internal sealed class Http2Call : IDisposable
 {
     public static readonly HttpPoolSettings Pool = new() { SpeaksHttp2 = true };
 
-    public static readonly string[] Request = [":method=POST", ":scheme=http", ":authority=a", ":path=/s/m", "content-type=application/grpc"];
+    public static readonly string[] Request =
+        [":method=POST", ":scheme=http", ":authority=a", ":path=/s/m", "content-type=application/grpc"];
 
     /// <param name="isEnd">The request has no body.</param>
     public Http2Call(bool isEnd = false, TrafficTimeouts? timeouts = null, int bufferSize = NodeSettings.LeastBufferSize)

@@ -13,10 +13,11 @@ public sealed class RefusedRequestTests
     public void Post_after_the_last_stream_of_goaway_is_sent_again(int length, bool isChunked)
     {
         var body = string.Concat(Enumerable.Range(0, length).Select(i => (char)('a' + (i % 23))));
+        var chunks = string.Concat(body.Chunk(1000).Select(part => $"{part.Length:x}\r\n{new string(part)}\r\n"));
         using var plane = new HttpPlane(pool: Http2Call.Pool);
         var client = plane.Connect();
         client.Say("POST / HTTP/1.1\r\nHost: a\r\n" + (isChunked
-            ? $"Transfer-Encoding: chunked\r\n\r\n{string.Concat(body.Chunk(1000).Select(part => $"3e8\r\n{new string(part)}\r\n"))}0\r\n\r\n"
+            ? $"Transfer-Encoding: chunked\r\n\r\n{chunks}0\r\n\r\n"
             : $"Content-Length: {length}\r\n\r\n{body}"));
         var first = FrameClient.Of(plane.Accept());
         var head = first.Next();
