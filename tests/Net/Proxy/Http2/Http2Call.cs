@@ -14,6 +14,8 @@ internal sealed class Http2Call : IDisposable
     /// <param name="isEnd">The request has no body.</param>
     public Http2Call(bool isEnd = false, TrafficTimeouts? timeouts = null, int bufferSize = NodeSettings.LeastBufferSize)
     {
+        // The call stays open while a test runs thousands of others.
+        timeouts ??= new TrafficTimeouts(LoopbackPlane.Patience, TimeSpan.FromHours(1), TimeSpan.FromHours(1));
         Plane = new HttpPlane(pool: Pool, timeouts: timeouts, bufferSize: bufferSize);
         Client = new FrameClient(Plane.Connect());
         Client.Ask(1, isEnd, Request);
