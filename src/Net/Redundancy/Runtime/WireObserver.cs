@@ -130,7 +130,18 @@ internal sealed class WireObserver
         if (contest.Samples == MinRivalSamples)
             _sample.Add(new Fact(FactKind.Rival, machine.Vip.Name, contest.Source));
         else if (machine.ClaimedAt > machine.Since && now - machine.ClaimedAt < ClaimTimeout)
-            _sample.Add(new Fact(FactKind.Rival, machine.Vip.Name, default, machine.Rival.Mac));
+            _sample.Add(new Fact(FactKind.Rival, machine.Vip.Name, PeerAt(machine.Link, machine.Rival.Mac), machine.Rival.Mac));
+    }
+
+    private static WireAddress PeerAt(EngineLink link, MacAddress mac)
+    {
+        foreach (var peer in link.Peers)
+        {
+            if (peer.Mac == mac)
+                return peer.Addresses[0];
+        }
+
+        return default;
     }
 
     private bool HasChanged()
