@@ -56,11 +56,11 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         }
 
         if (!advert.IsAuthenticatedBy(machine.Password))
-            return DropReason.BadAuthentication;
+            return Mismatch(machine, DropReason.BadAuthentication);
         if (!machine.SharesOneOf(advert.Addresses))
             return DropReason.OtherAddresses;
         var interval = advert.IntervalSeconds * MicrosecondsPerSecond;
-        return interval != machine.Parameters.Interval ? DropReason.OtherInterval
+        return interval != machine.Parameters.Interval ? Mismatch(machine, DropReason.OtherInterval)
             : Hear(machine, RedundancyEvent.Advert(advert.Priority, advert.Source, interval));
     }
 
@@ -83,7 +83,14 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         }
 
         return machine.Carp!.Key.Accepts(advert) ? Hear(machine, CarpElection.Heard(advert, machine.Parameters.Interval))
-            : DropReason.BadAuthentication;
+            : Mismatch(machine, DropReason.BadAuthentication);
+    }
+
+    // The sender ignores this node's advertisements too, so it may hold the same addresses.
+    private static DropReason Mismatch(VipMachine machine, DropReason reason)
+    {
+        machine.MismatchAt = Ticks.Now;
+        return reason;
     }
 
     /// <summary>The machine that an advert of another node is for; its protocol is the advert's.</summary>

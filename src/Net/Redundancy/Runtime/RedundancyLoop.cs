@@ -54,7 +54,7 @@ internal sealed class RedundancyLoop : IDisposable
         Announcer = new Announcer(_vips, notifier);
         _stepper = new VipStepper(_vips, Sender, addresses, Announcer, errands, notifier);
         Receiver = new AdvertReceiver(_stepper, notifier);
-        _rivals = new RivalWatch(_vips, _stepper, notifier);
+        _rivals = new RivalWatch(_vips, _stepper, Announcer, notifier);
         _renewal = new Renewal(_vips, addresses, _stepper, Stalls);
         _demotion = new StallDemotion(_vips, _stepper);
         _peers = new PeerWatch(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
@@ -147,6 +147,7 @@ internal sealed class RedundancyLoop : IDisposable
         _peers.Pass();
         FireTimers();
         _together.Look();
+        _rivals.Probe(now);
         _observer.Poll(now);
     }
 

@@ -156,6 +156,12 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time when that claim was reported, because no advertisement explained it; 0: never.</summary>
     public long ClaimedAt { get; set; }
 
+    /// <summary>Stopwatch time of the last advertisement with its id that had another password or interval; 0: none.</summary>
+    public long MismatchAt { get; set; }
+
+    /// <summary>Stopwatch time when this Master last asked whether another host has its addresses; 0: never.</summary>
+    public long ProbedAt { get; set; }
+
     /// <summary>State of the <see cref="WireObserver"/>.</summary>
     public WireObserver.Contest Contest { get; set; }
 

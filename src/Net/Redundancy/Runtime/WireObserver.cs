@@ -21,9 +21,6 @@ internal sealed class WireObserver
     // Longer than two advertisement intervals of VRRP version 2 and CARP.
     private static readonly long RivalTimeout = Ticks.PerSecond * 5 / 2;
 
-    // A host without advertisements shows itself only when it happens to send ARP.
-    private static readonly long ClaimTimeout = Ticks.PerSecond * 5;
-
     private readonly VipTable _vips;
     private readonly Notifier _notifier;
     private readonly Action _publish;
@@ -129,7 +126,7 @@ internal sealed class WireObserver
 
         if (contest.Samples == MinRivalSamples)
             _sample.Add(new Fact(FactKind.Rival, machine.Vip.Name, contest.Source));
-        else if (machine.ClaimedAt > machine.Since && now - machine.ClaimedAt < ClaimTimeout)
+        else if (machine.ClaimedAt > machine.Since && now - machine.ClaimedAt < RivalWatch.ClaimTimeout)
             _sample.Add(new Fact(FactKind.Rival, machine.Vip.Name, PeerAt(machine.Link, machine.Rival.Mac), machine.Rival.Mac));
     }
 

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Net.Status;
@@ -49,6 +50,26 @@ public sealed class WireObserverTests : IDisposable
         PassUntil(() => View.Peers is [{ IsSilent: true }]);
 
         Assert.Empty(View.Rivals);
+    }
+
+    [Fact]
+    public void Router_with_another_password_is_a_rival_once_it_replies_to_a_probe()
+    {
+        _test.KeepFrames = true;
+        _test.Vips.Open(CarpVip() with { AddressOwner = true, IsAddressOwner = true }, 200, _test.Link);
+        PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.Frames.Clear();
+
+        PassUntil(() => _test.Frames.Exists(IsProbe), () => _test.HearCarp(1, 0, "other"));
+        Assert.Empty(View.Rivals);
+        var reply = new byte[ArpFrame.FrameSize];
+        ArpFrame.WriteGratuitous(reply, ArpFrame.Reply, new MacAddress(0x0200_0000_00ee), 0x0a4d0065);
+        BinaryPrimitives.WriteUInt32BigEndian(reply.AsSpan(38), 0x0a4d000b);
+        PassUntil(() => !View.Rivals.IsEmpty, () => _test.Link.Take(reply));
+
+        Assert.Equal("02:00:00:00:00:ee", View.Rivals["web"]);
+
+        static bool IsProbe(byte[] frame) => ArpFrame.TryRead(frame, out var arp) && arp is { SenderIp: 0x0a4d000b, TargetIp: 0x0a4d0065 };
     }
 
     [Fact]
