@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
@@ -11,7 +10,6 @@ using HaActors.Host.Config;
 using HaActors.Host.Management;
 using HaActors.Host.Peers;
 using HaActors.Host.Petabridge;
-using HaActors.Host.Timers;
 using HaActors.Net.Model;
 
 namespace HaActors.Host;
@@ -68,8 +66,6 @@ internal sealed class Incarnation
             services = services with { ClusterCertificate = tls.EndOf(identity.Certificate, settings.Services.Node.Name) };
 
         var system = SystemOf(settings, identity, lost: new LostPeers(services.Redundancy.SuspectNode));
-        var cluster = Cluster.Get(system);
-        (system.Scheduler as SleepingScheduler)?.ClusterPace.Follow(() => cluster.State);
         var guardian = system.ActorOf(NodeGuardian.Props(reloader.InForce, services, new NodeTimings()), GuardianName);
         var console = new NodeConsole(guardian, CommandLimit, reloader);
         var incarnation = new Incarnation(system, guardian, console, reloader.InForce);
@@ -135,10 +131,8 @@ internal sealed class Incarnation
             all = ConfigurationFactory.ParseString(settings.Akka).WithFallback(all);
 
         var setup = identity is null ? ActorSystemSetup.Empty : ActorSystemSetup.Empty.And(identity);
-        // ActorSystem.Create does the same, but first looks for an app.config that it would not use. Loading the XML code for that is 3 % of a start.
-        var system = new ActorSystemImpl(settings.Cluster.Name, ConfigurationFactory.ParseString(last).WithFallback(all), lost is null ? setup : setup.And(lost));
-        system.Start();
-        return system;
+        setup = setup.And(BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(last).WithFallback(all)));
+        return ActorSystem.Create(settings.Cluster.Name, lost is null ? setup : setup.And(lost));
     }
 
     /// <summary>As <see cref="MembersAroundAsync"/>, by any actor system.</summary>

@@ -44,6 +44,9 @@ public sealed partial class ArchitectureTests
         Files("Net"), """\b(Akka|Hocon|Petabridge|Microsoft\.Extensions\.Logging)\b""");
 
     [Fact]
+    public void Nothing_uses_the_internals_of_Akka() => AssertNone(Files(""), """\bAkka(\.\w+)*\.Internal\b|\bActorSystemImpl\b""");
+
+    [Fact]
     public void Host_makes_no_placements() => AssertNone(Files("Host"), """\bPlacementPlanner\b|\bIRedundancyEngine\s*\.\s*(Open|SetPriority)\b""");
 
     [Fact]

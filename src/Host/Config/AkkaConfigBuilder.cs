@@ -20,11 +20,8 @@ internal static class AkkaConfigBuilder
               loggers = ["HaActors.Host.Logging.AkkaLogger, haactors"]
               log-dead-letters = off
               log-dead-letters-during-shutdown = off
-              # What repeats on an idle node has a multiple of 250 ms for its interval, so that four wake-ups a second serve all of it.
-              scheduler {
-                implementation = "HaActors.Host.Timers.SleepingScheduler, haactors"
-                tick-duration = 50ms
-              }
+              # A timer fires up to two ticks late, and the shortest ones (reports during a handover) last 50 ms. Each tick wakes two threads.
+              scheduler.tick-duration = 25ms
               actor {
                 provider = cluster
                 serializers { ha = "HaActors.Actors.Serialization.ClusterMessageSerializer, HaActors.Actors" }
@@ -45,7 +42,7 @@ internal static class AkkaConfigBuilder
                 # The host decides whom to join (JoinRules). A new process at the address of a dead one waits until that is removed.
                 seed-nodes = []
                 retry-unsuccessful-join-after = 200ms
-                # While something changes; see ClusterPace.
+                # A join or a leave needs several rounds of both.
                 gossip-interval = 250ms
                 leader-actions-interval = 250ms
                 unreachable-nodes-reaper-interval = 500ms

@@ -2,7 +2,6 @@ using Akka.Configuration;
 using HaActors.Actors;
 using HaActors.Actors.Cluster;
 using HaActors.Host.Config;
-using HaActors.Host.Timers;
 
 namespace HaActors.Host.Tests.Config;
 
@@ -40,15 +39,8 @@ public sealed class AkkaConfigBuilderTests
     }
 
     [Fact]
-    public void Timers_of_an_idle_node_share_four_wake_ups_a_second()
-    {
-        var (config, timings) = (Built(""), new NodeTimings());
-        string[] keys = ["gossip-interval", "leader-actions-interval", "unreachable-nodes-reaper-interval", "failure-detector.heartbeat-interval"];
-        Assert.Equal(typeof(SleepingScheduler), Type.GetType(config.GetString("akka.scheduler.implementation")));
-        Assert.All(
-            [.. keys.Select(key => config.GetTimeSpan($"akka.cluster.{key}")), timings.ReportInterval, timings.StickInterval, timings.LimitInterval, timings.CountersInterval],
-            interval => Assert.Equal(0, interval.TotalMilliseconds % 250));
-    }
+    public void Scheduler_ticks_at_least_twice_within_the_shortest_timer() =>
+        Assert.InRange(Built("").GetTimeSpan("akka.scheduler.tick-duration"), TimeSpan.FromMilliseconds(10), new NodeTimings().ReportDelay / 2);
 
     [Fact]
     public void Named_types_exist()
