@@ -44,7 +44,7 @@ internal sealed class Incarnation
         Console = console;
     }
 
-    /// <summary>Answers operators for as long as the incarnation lasts.</summary>
+    /// <summary>Answers operators, also on behalf of later incarnations.</summary>
     public NodeConsole Console { get; }
 
     /// <summary>The target of management commands.</summary>
@@ -57,7 +57,7 @@ internal sealed class Incarnation
     public bool IsEnding => Ended.IsCompleted || Cluster.Get(_system).IsTerminated;
 
     /// <summary>It belongs to no cluster yet.</summary>
-    public static Incarnation Start(Reloader reloader, NodeServices services)
+    public static Incarnation Start(Reloader reloader, NodeServices services, GuardianLink link)
     {
         var settings = reloader.Current;
         var identity = settings.Cluster.Open();
@@ -67,7 +67,8 @@ internal sealed class Incarnation
 
         var system = SystemOf(settings, identity, lost: new LostPeers(services.Redundancy.SuspectNode));
         var guardian = system.ActorOf(NodeGuardian.Props(reloader.InForce, services, new NodeTimings()), GuardianName);
-        var console = new NodeConsole(guardian, CommandLimit, reloader);
+        link.Attach(guardian, Task.WhenAny(guardian.WatchAsync(), system.WhenTerminated));
+        var console = new NodeConsole(link, CommandLimit, reloader);
         var incarnation = new Incarnation(system, guardian, console, reloader.InForce);
         if (settings.Admin.Petabridge is { } petabridge)
             PetabridgeAdapter.Start(incarnation.Managed, Palettes.All, petabridge.Level);

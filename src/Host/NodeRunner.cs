@@ -1,4 +1,5 @@
 using HaActors.Actors;
+using HaActors.Host.Commands;
 using HaActors.Host.Config;
 using HaActors.Host.Haproxy;
 using HaActors.Host.Http;
@@ -21,6 +22,10 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
 
     private static readonly TimeSpan ShortestDrain = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>How long an operator's request waits for the next incarnation. It covers the first pause and a start.</summary>
+    private static readonly TimeSpan RejoinWait = TimeSpan.FromSeconds(2);
+
+    private readonly GuardianLink _link = new(RejoinWait);
     private readonly Backoff _backoff = new();
     private readonly ServiceManager _systemd = ServiceManager.OfThisProcess();
 
@@ -46,7 +51,7 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         Incarnation incarnation;
         try
         {
-            incarnation = Incarnation.Start(reloader, services);
+            incarnation = Incarnation.Start(reloader, services, _link);
         }
         catch (Exception e) when (Settings.Akka.Length > 0)
         {
@@ -86,7 +91,6 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
             incarnation = next;
             Serve(next);
             pbm.Serve(next.Managed);
-            pages.Console = socket.Console = next.Console;
         }
 
         await StopAsync(incarnation);
@@ -155,7 +159,7 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
                 return null;
             try
             {
-                var next = Incarnation.Start(reloader, services);
+                var next = Incarnation.Start(reloader, services, _link);
                 _ = SearchAsync(next, wasRemoved: !moves);
                 return next;
             }

@@ -16,7 +16,7 @@ namespace HaActors.Host.Commands;
 /// <param name="limit">How long the guardian may take to answer.</param>
 /// <param name="reloader">Knows the configuration of the process.</param>
 /// <param name="giver">Who gives the orders, for the events.</param>
-internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader reloader, string giver = "an operator")
+internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloader reloader, string giver = "an operator")
 {
     /// <summary>What there is to show.</summary>
     public static readonly string[] Subjects = ["status", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters"];
@@ -37,6 +37,11 @@ internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader re
 
     /// <summary>Reports come once a second, and so do the counters in them: what is older says nothing.</summary>
     private static readonly TimeSpan EmptyFor = TimeSpan.FromSeconds(3);
+
+    public NodeConsole(ICanTell guardian, TimeSpan limit, Reloader reloader)
+        : this(GuardianLink.To(guardian), limit, reloader)
+    {
+    }
 
     /// <summary>The same console for another giver of orders.</summary>
     public NodeConsole By(string who) => new(guardian, limit, reloader, who);
@@ -75,7 +80,19 @@ internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader re
         _ => Refused($"-check {check}: must be yes or no"),
     };
 
-    private async Task<IReadOnlyList<Finding>> FindingsAsync() => Verdict.Of(
+    private async Task<IReadOnlyList<Finding>> FindingsAsync()
+    {
+        try
+        {
+            return await ObservedFindingsAsync();
+        }
+        catch (RejoiningException e)
+        {
+            return [new Finding(VerdictLevel.Warning, "node", e.Message, "", reloader.Current.Services.Node.Name)];
+        }
+    }
+
+    private async Task<IReadOnlyList<Finding>> ObservedFindingsAsync() => Verdict.Of(
         (await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows,
         (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
         (await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows,
@@ -258,9 +275,23 @@ internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader re
             foreach (var row in events.Rows)
                 progress(Rows.Line(row, format));
             await Task.Delay(FollowInterval, stop);
-            events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(MostEvents, subject, events.Cursor));
+            events = await NextEventsAsync(subject, events.Cursor);
         }
     });
+
+    /// <summary>Waits out a rejoin, after which the event log numbers its events from the start again.</summary>
+    private async Task<EventMessages.EventTable> NextEventsAsync(string subject, long cursor)
+    {
+        try
+        {
+            var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(MostEvents, subject, cursor));
+            return events.Cursor < cursor ? await NextEventsAsync(subject, 0) : events;
+        }
+        catch (RejoiningException)
+        {
+            return new EventMessages.EventTable([], 0);
+        }
+    }
 
     private static CommandResult Refusal(string rule) => new(false, rule);
 
@@ -279,7 +310,7 @@ internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader re
             var text = (said ?? result.Text).Replace("\n", "; ", StringComparison.Ordinal);
             if (text.Length > LongestOrder)
                 text = $"{text[..LongestOrder]}…";
-            guardian.Tell(new EventMessages.Ordered(subject, $"{text}, by {giver}"), ActorRefs.NoSender);
+            guardian.Tell(new EventMessages.Ordered(subject, $"{text}, by {giver}"));
         }
 
         return new CommandResult(result.Accepted, result.Text);
@@ -304,6 +335,10 @@ internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader re
         {
             return Refusal("nobody waits for the answer any longer");
         }
+        catch (RejoiningException e)
+        {
+            return Refusal(e.Message);
+        }
         catch (AskTimeoutException)
         {
             return Refusal($"this node did not answer within {limit.TotalSeconds:0.#} s");
@@ -316,7 +351,7 @@ internal sealed class NodeConsole(ICanTell guardian, TimeSpan limit, Reloader re
 
     /// <summary>The answer itself, for who makes more of it than a text.</summary>
     /// <exception cref="AskTimeoutException">There was none in time.</exception>
-    public Task<T> Ask<T>(INodeQuery query) => guardian.Ask<T>(query, limit);
+    public Task<T> Ask<T>(INodeQuery query) => guardian.AskAsync<T>(query, limit);
 
     private static CommandResult Render(AdminMessages.HealthTable table, RowFormat format) =>
         format == RowFormat.Table ? new CommandResult(true, HealthMatrix.ToTable(table.Rows)) : Render(table.Rows, format);

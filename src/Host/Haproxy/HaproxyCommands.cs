@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using HaActors.Host.Commands;
 using HaActors.Host.Config;
 
 namespace HaActors.Host.Haproxy;
@@ -61,6 +62,10 @@ internal sealed class HaproxyCommands
         catch (HaproxyRefusal refusal)
         {
             return $"{refusal.Message}\n";
+        }
+        catch (RejoiningException)
+        {
+            return "This node is rejoining its cluster. Try again shortly.\n";
         }
         catch (AskTimeoutException)
         {

@@ -28,6 +28,7 @@ internal static class ClusterPalette
 
     private static CommandResult Show(Cluster cluster, string output) => output switch
     {
+        _ when cluster.IsTerminated => new CommandResult(false, RejoiningException.Unavailable),
         "table" => new CommandResult(true, MemberRow.Table(MemberRow.Read(cluster.State))),
         "json" => new CommandResult(true, MemberRow.Json(MemberRow.Read(cluster.State))),
         _ => new CommandResult(false, $"-o {output}: must be table or json"),
@@ -52,6 +53,8 @@ internal static class ClusterPalette
     private static Func<Invocation, Task<CommandResult>> WithAddress(Func<Cluster, Address, CommandResult> handler) => run =>
     {
         var cluster = Cluster.Get(run.Node.System);
+        if (cluster.IsTerminated)
+            return Task.FromResult(new CommandResult(false, RejoiningException.Unavailable));
         var text = run[Member.Name];
         try
         {

@@ -51,6 +51,10 @@ internal sealed record LiveState(string Problem, ImmutableArray<ILiveTable> Tabl
                 Events = [.. (cursor < before.Cursor ? [] : before.Events).Concat(events).TakeLast(EventsAtStart)],
             };
         }
+        catch (RejoiningException e)
+        {
+            return before.With(e.Message);
+        }
         catch (Exception e)
         {
             return before.With(e is AskTimeoutException ? "this node does not answer" : $"this node failed to answer: {e.Message}");
