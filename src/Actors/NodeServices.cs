@@ -36,6 +36,9 @@ public sealed record NodeServices(
     /// <summary>The part that health checks use.</summary>
     public HealthServices Health => new(Probes, Checks, Verdicts, Time);
 
+    /// <summary>The part that spread VIPs use.</summary>
+    public SpreadServices Spreading => new(Spread, Redundancy, Handover, Time);
+
     /// <summary>The part that frontends and backends use.</summary>
     public TrafficServices Traffic => new(DataPlane, Names, Verdicts, Overrides, Notify, Problems, Time);
 

@@ -97,7 +97,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     {
         _handover = Context.Watch(Context.ActorOf(HandoverActor.Props(_settings, _services, _timings), "handover"));
         if (_settings.Vips.Any(IsSpread) || _services.Spread.Vips.Count > 0)
-            _spread = Context.Watch(Context.ActorOf(SpreadActor.Props(_settings, _services, _timings), "spread"));
+            _spread = Context.Watch(Context.ActorOf(SpreadActor.Props(_settings, _services.Spreading, _timings), "spread"));
         foreach (var vip in _settings.Vips)
         {
             _vips[vip.Name] = Context.Watch(Context.ActorOf(

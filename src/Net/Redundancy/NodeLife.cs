@@ -7,7 +7,7 @@ namespace HaActors.Net.Redundancy;
 /// <param name="Addresses">The other's own ones there, IPv4 first.</param>
 /// <param name="Phase">
 /// <see cref="PeerPhase.Beating"/>, <see cref="PeerPhase.Stalled"/>, <see cref="PeerPhase.Gone"/>, as its connections have closed since it was heard last, or
-/// <see cref="PeerPhase.Dead"/>.
+/// <see cref="PeerPhase.Dead"/>. <see cref="PeerPhase.Unproven"/> if its silence would not be detected.
 /// </param>
 public sealed record NodeLife(ImmutableArray<IPAddress> Addresses, PeerPhase Phase)
 {

@@ -6,35 +6,47 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Vip.Spread;
 
 /// <summary>
-/// Which nodes can serve what they have. Beats decide, as they come from the process and need no cluster. A silent process whose cluster connections are open is
-/// held up and goes on; one whose connections have closed has ended.
+/// Tracks whether other nodes still have their connections and can accept new ones. Heartbeats decide, because they come from the process
+/// and do not need the cluster. A silent process whose cluster connection is open has stalled; one whose connection has closed has ended.
 /// </summary>
-internal sealed class LifeSigns
+internal sealed class LifeSigns(TimeProvider time, TimeSpan stallTimeout)
 {
-    private readonly Dictionary<IPAddress, PeerPhase> _phases = [];
-    private readonly Dictionary<string, long> _closed = [];      // by node: when, TimeProvider.GetTimestamp
+    private readonly Dictionary<IPAddress, (PeerPhase Phase, long Since)> _phases = [];
+    private readonly Dictionary<string, long> _closedAt = [];
 
     public void Hear(NodeLife life)
     {
         foreach (var address in life.Addresses)
-            _phases[address] = life.Phase;
+        {
+            if (!_phases.TryGetValue(address, out var known) || known.Phase != life.Phase)
+                _phases[address] = (life.Phase, time.GetTimestamp());
+        }
     }
 
-    /// <summary>The connection to a node has closed.</summary>
-    public void Close(string node, long now) => _closed[node] = now;
+    /// <summary>The cluster connection to a node has closed.</summary>
+    public void Close(string node) => _closedAt[node] = time.GetTimestamp();
 
+    /// <summary>True if the node may still have its connections.</summary>
     public bool Lives(string node, Neighbour? at, ClusterPicture picture)
     {
-        var isOpen = picture.View.Nodes.TryGetValue(node, out var member) && member.Reachable
-            && (!_closed.TryGetValue(node, out var closed) || picture.HeardAt.GetValueOrDefault(node) > closed);
-        return PhaseOf(at) switch
+        var member = picture.View.Nodes.GetValueOrDefault(node);
+        var isConnected = member is not null
+            && (!_closedAt.TryGetValue(node, out var closed) || picture.HeardAt.GetValueOrDefault(node) > closed);
+        return StateOf(at)?.Phase switch
         {
             PeerPhase.Beating => true,
             PeerPhase.Dead or PeerPhase.Gone => false,
-            _ => isOpen,
+            PeerPhase.Stalled => isConnected,
+            _ => isConnected && member!.Reachable,
         };
     }
 
-    private PeerPhase? PhaseOf(Neighbour? at) =>
-        (at?.Address is { } address && _phases.TryGetValue(address, out var phase)) || (at?.LinkLocal is { } local && _phases.TryGetValue(local, out phase)) ? phase : null;
+    /// <summary>True if the node's process has stalled for so long that new clients must go elsewhere.</summary>
+    public bool HasStalled(Neighbour? at) => StateOf(at) is (PeerPhase.Stalled, var since) && time.GetElapsedTime(since) >= stallTimeout;
+
+    private (PeerPhase Phase, long Since)? StateOf(Neighbour? at) =>
+        (at?.Address is { } address && _phases.TryGetValue(address, out var state))
+        || (at?.LinkLocal is { } local && _phases.TryGetValue(local, out state))
+            ? state
+            : null;
 }

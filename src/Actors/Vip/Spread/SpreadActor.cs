@@ -22,9 +22,9 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly LifeSigns _lives = new();
+    private readonly LifeSigns _lives;
     private readonly string _self;
-    private readonly NodeServices _services;
+    private readonly SpreadServices _services;
     private readonly NodeTimings _timings;
     private readonly SpreadBook _book;
     private readonly Dictionary<string, string> _told = [];
@@ -33,9 +33,10 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
     private ClusterPicture? _picture;
     private IDisposable? _watch;
 
-    public SpreadActor(ServiceSettings settings, NodeServices services, NodeTimings timings)
+    public SpreadActor(ServiceSettings settings, SpreadServices services, NodeTimings timings)
     {
-        (_self, _services, _timings, _book) = (settings.Node.Name, services, timings, services.Spread);
+        (_self, _services, _timings, _book) = (settings.Node.Name, services, timings, services.Book);
+        _lives = new LifeSigns(services.Time, timings.StallTimeout);
         var vips = settings.Vips.Where(vip => vip.Spread != VipSpread.None).ToDictionary(vip => vip.Name);
         foreach (var gone in _book.Vips.Values.Where(known => !vips.TryGetValue(known.Vip.Name, out var vip) || !IsSame(vip, known.Vip)).ToList())
             Leave(gone.Vip);
@@ -61,7 +62,7 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, NodeServices services, NodeTimings timings) =>
+    public static Props Props(ServiceSettings settings, SpreadServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new SpreadActor(settings, services, timings));
 
     protected override void PreStart()
@@ -153,7 +154,7 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
 
     private void Disconnected(VipMessages.NodeDisconnected gone)
     {
-        _lives.Close(gone.Node, _services.Time.GetTimestamp());
+        _lives.Close(gone.Node);
         var places = _book.Vips.Values.Select(entry => entry.Nodes.GetValueOrDefault(gone.Node)).Select(at => at?.Address ?? at?.LinkLocal).OfType<IPAddress>();
         foreach (var address in gone.IsSudden ? places.Distinct() : [])
             _services.Redundancy.SuspectNode(address);
@@ -163,6 +164,8 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
     private void Hear(NodeLife life)
     {
         _lives.Hear(life);
+        if (life.Phase == PeerPhase.Stalled)
+            Timers.StartSingleTimer((nameof(PeerPhase.Stalled), life.Addresses[0]), DoubtOver.Instance, _timings.StallTimeout * 1.1);
         if (life.HasEnded)
         {
             // The system has given its slots away, whatever this actor knows of the cluster yet.
@@ -189,11 +192,11 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
                 entry.Nodes[node] = at;
         }
 
-        Watch(entry, Lives);
+        Watch(entry, Accepts);
         foreach (var node in entry.Nodes.Keys.Where(node => !picture.View.Nodes.ContainsKey(node) && StandingOf(node) == Standing.Gone).ToList())
             _ = entry.Nodes.Remove(node) && entry.Silent.Remove(node);
 
-        var members = SpreadMembers.Of(entry.Vip, picture, Lives);
+        var members = SpreadMembers.Of(entry.Vip, picture, Accepts);
         var doubted = picture.View.Nodes.Keys.Where(node => node != _self)
             .SelectMany(node => SpreadMembers.SeatOf(entry.Vip.Name, picture, node) is { } seat ? entry.Doubts.Take(_self, node, seat) : []).ToList();
         // Pictures come many times a second.
@@ -228,6 +231,8 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
         Install(entry);
 
         bool Lives(string node) => node == _self || _lives.Lives(node, entry.Nodes.GetValueOrDefault(node), picture);
+
+        bool Accepts(string node) => Lives(node) && !_lives.HasStalled(entry.Nodes.GetValueOrDefault(node));
 
         Standing StandingOf(string node) =>
             Lives(node) ? SpreadMembers.SeatOf(entry.Vip.Name, picture, node) is not { } seat ? Standing.Present

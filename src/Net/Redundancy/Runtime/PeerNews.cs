@@ -40,8 +40,7 @@ internal sealed class PeerNews(Notifier notifier, Action<ImmutableArray<IPAddres
         return new NodeLife([.. peer.Addresses.Select(address => address.ToIPAddress())], peer.State.Phase switch
         {
             PeerPhase.Dead => PeerPhase.Dead,
-            // Its silence would tell nobody.
-            PeerPhase.Unproven => PeerPhase.Stalled,
+            PeerPhase.Unproven => PeerPhase.Unproven,
             PeerPhase.Stalled or PeerPhase.Gone => silent,
             PeerPhase.Asked when peer.State.IsDoubted => silent,
             _ => PeerPhase.Beating,

@@ -48,6 +48,23 @@ public sealed class SpreadActorTests : ActorTest
         Assert.Contains(0, Rules()!.Holders);
     }
 
+    [Fact]
+    public async Task Stalled_node_loses_its_slots_and_keeps_its_connections()
+    {
+        var actor = Begin(stallTimeout: TimeSpan.FromMilliseconds(20));
+        actor.Tell(World(Table));
+        await UntilAsync(() => Rules()?.Holders.Distinct().Count() == 3);
+
+        // Heartbeats of h2 prove nothing, which is not a stall.
+        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.12")], PeerPhase.Unproven));
+        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
+        actor.Tell(World(SlotTable.StampOf(SlotTable.Deal(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100 }))));
+
+        await UntilAsync(() => !Rules()!.Holders.Contains(1));
+        Assert.Contains(0, Rules()!.Holders);
+        Assert.Contains(1, FormersOfItsOwn());
+    }
+
     /// <summary>Its clients wait, and no actor is asked first.</summary>
     [Fact]
     public async Task Heirs_are_named_before_a_node_falls_silent()
@@ -182,7 +199,7 @@ public sealed class SpreadActorTests : ActorTest
     [InlineData(0.1, 1)]
     public async Task Tables_are_reported_as_long_as_connections_of_them_may_be_open(double drainTimeout, int tables)
     {
-        var actor = Start(SpreadActor.Props(Samples.Settings("h1", [Vip with { DrainTimeout = TimeSpan.FromSeconds(drainTimeout) }]), Services, Timings));
+        var actor = Start(SpreadActor.Props(Samples.Settings("h1", [Vip with { DrainTimeout = TimeSpan.FromSeconds(drainTimeout) }]), Services.Spreading, Timings));
 
         actor.Tell(World());
 
@@ -197,7 +214,7 @@ public sealed class SpreadActorTests : ActorTest
         await UntilAsync(() => Rules() is not null && Services.Spread.Seats.Length == 1);
         await actor.GracefulStop(Patience);
 
-        Start(SpreadActor.Props(Samples.Settings("h1", [Vip with { Spread = VipSpread.None }]), Services, Timings));
+        Start(SpreadActor.Props(Samples.Settings("h1", [Vip with { Spread = VipSpread.None }]), Services.Spreading, Timings));
 
         await UntilAsync(() => Handover.Calls.Contains("gather web"));
         Assert.Empty(Services.Spread.Seats);
@@ -214,7 +231,8 @@ public sealed class SpreadActorTests : ActorTest
 
     private SlotRules? Rules() => Handover.Slots.GetValueOrDefault(Vip.Name);
 
-    private IActorRef Begin() => Start(SpreadActor.Props(Samples.Settings("h1", [Vip]), Services, Timings));
+    private IActorRef Begin(TimeSpan? stallTimeout = null) =>
+        Start(SpreadActor.Props(Samples.Settings("h1", [Vip]), Services.Spreading, Timings with { StallTimeout = stallTimeout ?? Patience }));
 
     /// <summary>All three take part; the others go by a table.</summary>
     /// <param name="doubts">Of the others, about each node.</param>

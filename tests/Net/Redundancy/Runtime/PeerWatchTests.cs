@@ -166,7 +166,7 @@ public sealed class PeerWatchTests : IDisposable
         _test.Link.HasCarrier = false;
         _test.PassUntil(() => _test.Link.Peers.Count == 0);
         _test.Reported();
-        Assert.Equal([PeerPhase.Stalled, PeerPhase.Beating, PeerPhase.Stalled], phases);
+        Assert.Equal([PeerPhase.Unproven, PeerPhase.Beating, PeerPhase.Unproven], phases);
     }
 
     [Fact]
