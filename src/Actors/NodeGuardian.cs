@@ -18,11 +18,9 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
 
     public NodeGuardian(SettingsInForce settings, NodeServices services, NodeTimings timings)
     {
-        var log = Context.GetLogger();
         _children = new ChildRouter(Context, NodeActors.Children(settings, services, timings), settings);
         _recovery = new ChildRecovery(_children, () => Timers, services.Time);
-        _reload = new ReloadCoordinator(
-            _children, settings, (previous, next, changed) => RevisionSwitch.Apply(services, previous, next, changed, log));
+        _reload = new ReloadCoordinator(_children, settings, new RevisionSwitch(services, settings, Context.GetLogger()));
         _reload.Start();
     }
 

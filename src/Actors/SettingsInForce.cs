@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors;
@@ -17,6 +18,9 @@ public sealed class SettingsInForce(ServiceSettings start)
         get => _pending;
         set => _pending = value;
     }
+
+    /// <summary>Frontends of earlier revisions that still listen until those of the current one do. Used by the guardian only.</summary>
+    internal ImmutableHashSet<string> RemovedFrontends { get; set; } = [];
 
     public ServiceSettings Current
     {

@@ -103,11 +103,14 @@ public sealed class ReloadTests
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
+        await node.AskAsync<GuardianMessages.StartResult>(GuardianMessages.GetStartResult.Instance);
         var next = Samples.Settings("h1", cluster.Vips) with { Revision = 2, Frontends = [Samples.Frontend with { Name = "other" }] };
 
         Assert.Null((await ReloadAsync(node, next)).Failure);
 
         Assert.Equal(["other"], node.DataPlane.Frontends.Keys);
+        Assert.False(node.DataPlane.HasClosedLastFrontend);
+        Assert.False(node.DataPlane.HoldsBinds);
     }
 
     [Theory]

@@ -10,9 +10,7 @@ namespace HaActors.Actors.Guardian;
 /// activates the new settings, starts those children again and replies when every listener has been tried. The redundancy engine and the
 /// data plane keep serving throughout.
 /// </summary>
-/// <param name="activate">Adapts whatever outlives the actors to the next settings: (previous, next, changed backends or null).</param>
-internal sealed class ReloadCoordinator(
-    ChildRouter children, SettingsInForce settings, Action<ServiceSettings, ServiceSettings, ImmutableHashSet<string>?> activate)
+internal sealed class ReloadCoordinator(ChildRouter children, SettingsInForce settings, RevisionSwitch revisions)
 {
     private readonly List<IActorRef> _startRequesters = [];
     private GuardianMessages.StartResult? _startResult;
@@ -70,6 +68,7 @@ internal sealed class ReloadCoordinator(
 
     public void OnListenersReady(TrafficMessages.ListenersReady ready)
     {
+        revisions.Complete();
         _startResult = new GuardianMessages.StartResult(ready.Failures.IsEmpty ? null : string.Join("; ", ready.Failures));
         foreach (var requester in _startRequesters)
             requester.Tell(_startResult);
@@ -89,14 +88,7 @@ internal sealed class ReloadCoordinator(
 
     private void StartRevision()
     {
-        if (settings.Pending is { } next)
-        {
-            var previous = settings.Current;
-            // Set first: if activation throws, the restarted guardian must not fail in the same way forever.
-            (settings.Current, settings.Pending) = (next, null);
-            activate(previous, next, _changedBackends);
-        }
-
+        revisions.Begin(_changedBackends);
         children.StartRevision(settings.Current, _changedBackends);
     }
 }

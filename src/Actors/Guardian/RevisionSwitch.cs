@@ -4,27 +4,48 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Guardian;
 
-/// <summary>Adapts the services that outlive the actors to a new revision. Runs after the old actors have stopped.</summary>
-internal static class RevisionSwitch
+/// <summary>Adapts the services that outlive the actors to a new revision of the settings.</summary>
+internal sealed class RevisionSwitch(NodeServices services, SettingsInForce settings, ILoggingAdapter log)
 {
+    /// <summary>Makes the pending settings current, if there are any. Runs after the old actors have stopped.</summary>
     /// <param name="changedBackends">The only backends that differ; null if anything may differ.</param>
-    public static void Apply(
-        NodeServices services, ServiceSettings previous, ServiceSettings next, ImmutableHashSet<string>? changedBackends, ILoggingAdapter log)
+    public void Begin(ImmutableHashSet<string>? changedBackends)
     {
-        var cause = $"revision {next.Revision} of the configuration does not have it";
+        if (settings.Pending is not { } next)
+            return;
+
+        // Set first: if a step below throws, the restarted guardian must not fail in the same way forever.
+        var previous = settings.Current;
+        (settings.Current, settings.Pending) = (next, null);
+        settings.RemovedFrontends = settings.RemovedFrontends.Union(NamesOf(previous)).Except(NamesOf(next));
+        services.DataPlane.HoldBinds();
         foreach (var vip in previous.Vips.ExceptBy(next.Vips.Select(vip => vip.Name), vip => vip.Name))
         {
-            services.Redundancy.Close(vip.Name, cause);
-            services.VipPrograms.TellEnd(services.Notify, previous.Node.Name, vip, cause);
-        }
-
-        foreach (var frontend in previous.Frontends.ExceptBy(next.Frontends.Select(frontend => frontend.Name), frontend => frontend.Name))
-        {
-            log.Info("Frontend {0} stops accepting: {1}", frontend.Name, cause);
-            services.DataPlane.CloseFrontend(frontend.Name);
+            services.Redundancy.Close(vip.Name, Cause);
+            services.VipPrograms.TellEnd(services.Notify, previous.Node.Name, vip, Cause);
         }
 
         services.Tracks.Use(next.Tracks);
         services.Verdicts.Keep(next, changedBackends);
     }
+
+    /// <summary>
+    /// Closes the listeners that the current revision does not have. Runs after its frontends have opened, so that a port that passes
+    /// from one frontend to another is never closed.
+    /// </summary>
+    public void Complete()
+    {
+        foreach (var frontend in settings.RemovedFrontends)
+        {
+            log.Info("Frontend {0} stops accepting: {1}", frontend, Cause);
+            services.DataPlane.CloseFrontend(frontend);
+        }
+
+        settings.RemovedFrontends = [];
+        services.DataPlane.ReleaseBinds();
+    }
+
+    private string Cause => $"revision {settings.Current.Revision} of the configuration does not have it";
+
+    private static IEnumerable<string> NamesOf(ServiceSettings revision) => revision.Frontends.Select(frontend => frontend.Name);
 }

@@ -32,6 +32,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, IActorRef> _listeners = [];
     private readonly BackendChildren _children = new(Context);
     private readonly List<FrontendSettings> _waiting = [];
+    private readonly HashSet<string> _unchecked = [];       // backends with a server that awaits its first check
     private readonly Dictionary<string, string?> _results = [];
     private readonly HashSet<string> _troubled = [];        // frontends whose present listeners have failed once
     private readonly ShortageNews _shortages;
@@ -94,22 +95,22 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         var before = _services.DataPlane.Read();
         var known = before.Backends.Select(backend => backend.Backend).ToHashSet();
-        var begun = new HashSet<string>();
         foreach (var backend in backends)
         {
             var name = backend.Name;
-            begun.Add(name);
+            _unchecked.Add(name);
             _backends[name] = _children.Start(BackendActor.Props(backend, _settings.Node, _services, isNew: !known.Contains(name)), $"backend-{name}", name);
             _handlers[name] = _children.Start(ConnectionHandlerActor.Props(backend, _services.DataPlane, _services.Time), $"connections-{name}", name);
         }
 
-        // A frontend that is open keeps its former backend until the new one has been looked at: nobody is refused meanwhile.
+        // A port that is open keeps its former frontend and backends until the new backends have been checked, so no client is refused.
         var open = before.Frontends.Select(frontend => frontend.Frontend).ToHashSet();
+        var ports = _services.DataPlane.Guard.Ports.Union(_services.DataPlane.Guard.ForwardedPorts);
         foreach (var frontend in _settings.Frontends.Where(frontend => !_listeners.ContainsKey(frontend.Name) && !_waiting.Exists(each => each.Name == frontend.Name)))
         {
             _results.Remove(frontend.Name);
             _troubled.Remove(frontend.Name);
-            if (open.Contains(frontend.Name) && begun.Contains(frontend.Backend))
+            if ((open.Contains(frontend.Name) || frontend.Binds.Any(bind => ports.Contains(bind.Port))) && _unchecked.Any(frontend.Serves))
                 _waiting.Add(frontend);
             else
                 Listen(frontend);
@@ -128,6 +129,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             _backends.Remove(backend);
             _handlers.Remove(backend);
             _read.Remove(backend);
+            _unchecked.Remove(backend);
         }
 
         // Who could not listen is asked anew: the answer to a reload says what is not in force.
@@ -155,9 +157,9 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private void BackendChanged(HealthMessages.BackendChanged changed)
     {
         Context.Parent.Tell(changed);
-        if (changed.Servers.All(server => server.State != HealthState.Starting))
+        if (changed.Servers.All(server => server.State != HealthState.Starting) && _unchecked.Remove(changed.Backend))
         {
-            foreach (var frontend in _waiting.Where(frontend => frontend.Backend == changed.Backend).ToList())
+            foreach (var frontend in _waiting.Where(frontend => frontend.Serves(changed.Backend) && !_unchecked.Any(frontend.Serves)).ToList())
             {
                 _waiting.Remove(frontend);
                 Listen(frontend);
@@ -169,6 +171,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         _waiting.ForEach(Listen);
         _waiting.Clear();
+        _unchecked.Clear();
     }
 
     /// <summary>Also for the backends whose servers track that one.</summary>

@@ -37,6 +37,10 @@ public sealed class TwoPlanes(IDataPlane proxy, KernelForwarding kernel) : IData
         Guard.ForwardedPorts = kernel.Ports;
     }
 
+    public void HoldBinds() => proxy.HoldBinds();
+
+    public void ReleaseBinds() => proxy.ReleaseBinds();
+
     public void ReplacePool(ServerPool pool)
     {
         proxy.ReplacePool(pool);

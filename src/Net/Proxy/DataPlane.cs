@@ -37,6 +37,7 @@ public sealed class DataPlane : IDataPlane
     private readonly KernelCounts _kernelBefore = KernelCounts.Read();
     private volatile KernelCounts _kernel = KernelCounts.None;
     private readonly SessionLog? _log;
+    private bool _holdsBinds;
     private bool _disposed;
 
     /// <param name="loops">Threads that carry traffic, 1-64; null: one per processor.</param>
@@ -85,7 +86,12 @@ public sealed class DataPlane : IDataPlane
             // Not on the loops' threads: hundreds of regular expressions would hold up their traffic.
             HttpFrontend?[] http = [.. _loops.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
             ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Of(frontend, loop))];
-            var added = OpenMissing(frontend, book);
+            var added = OpenMissing(frontend);
+            // A reload may give one frontend's port to another. The sockets move with their queues and pending handshakes.
+            var taken = (from former in _frontends.Values
+                         where former != book
+                         from endpoint in former.Binds.Keys.Intersect(frontend.Binds)
+                         select (Former: former, Endpoint: endpoint, Sockets: former.Binds[endpoint])).ToList();
             var tables = Guard.Renew(frontend.Name, frontend.Limits);
             ClientLimits[] limits = [.. _loops.Select(loop => new ClientLimits(Guard, tables, frontend.Http is not null, loop))];
             // Nothing has a rate before.
@@ -100,17 +106,22 @@ public sealed class DataPlane : IDataPlane
                 local.Apply(frontend, loop, tls, http[i], rules[i], limits[i]);
                 foreach (var sockets in added.Values)
                     loop.Listen(local, sockets[i]);
+                foreach (var (former, _, sockets) in taken)
+                    loop.MoveListener(former.Loops[i], local, sockets[i]);
             });
-            CloseBinds(book, [.. book.Binds.Keys.Except(frontend.Binds)]);
-            // A reload may give one frontend's port to another: the former one still has it, and would get a part of the connections.
-            foreach (var former in _frontends.Values.Where(each => each != book))
-                CloseBinds(former, [.. former.Binds.Keys.Intersect(added.Keys)]);
+            foreach (var (former, endpoint, sockets) in taken)
+            {
+                former.Binds.Remove(endpoint);
+                book.Binds[endpoint] = sockets;
+            }
+
+            if (!_holdsBinds)
+                CloseSurplus(book);
             foreach (var socket in book.Binds.Values.SelectMany(sockets => sockets))
                 ListenSockets.Adapt(socket, frontend);
             foreach ((var endpoint, var sockets) in added)
                 book.Binds[endpoint] = sockets;
             NotePorts();
-            _open.Places = _shares.Sessions(listeners: _loops.Length * _frontends.Values.Sum(each => each.Binds.Count));
         }
     }
 
@@ -122,6 +133,25 @@ public sealed class DataPlane : IDataPlane
             if (_disposed || !_frontends.TryGetValue(frontend, out var book))
                 return;
             CloseBinds(book, [.. book.Binds.Keys]);
+            NotePorts();
+        }
+    }
+
+    public void HoldBinds()
+    {
+        lock (_lock)
+            _holdsBinds = true;
+    }
+
+    public void ReleaseBinds()
+    {
+        lock (_lock)
+        {
+            if (_disposed || !_holdsBinds)
+                return;
+            _holdsBinds = false;
+            foreach (var book in _frontends.Values)
+                CloseSurplus(book);
             NotePorts();
         }
     }
@@ -257,7 +287,11 @@ public sealed class DataPlane : IDataPlane
         }
     }
 
-    private void NotePorts() => Guard.Ports = [.. _frontends.Values.SelectMany(book => book.Binds.Keys).Select(endpoint => endpoint.Port)];
+    private void NotePorts()
+    {
+        Guard.Ports = [.. _frontends.Values.SelectMany(book => book.Binds.Keys).Select(endpoint => endpoint.Port)];
+        _open.Places = _shares.Sessions(listeners: _loops.Length * _frontends.Values.Sum(each => each.Binds.Count));
+    }
 
     private void SampleRates()
     {
@@ -270,13 +304,13 @@ public sealed class DataPlane : IDataPlane
         }
     }
 
-    private Dictionary<IPEndPoint, int[]> OpenMissing(FrontendSettings frontend, FrontendBook book)
+    private Dictionary<IPEndPoint, int[]> OpenMissing(FrontendSettings frontend)
     {
         var opened = new Dictionary<IPEndPoint, int[]>();
         var own = _frontends.Values.SelectMany(each => each.Binds.Keys).ToList();
         try
         {
-            foreach (var endpoint in frontend.Binds.Except(book.Binds.Keys))
+            foreach (var endpoint in frontend.Binds.Except(own).ToList())
             {
                 opened.Add(endpoint, ListenSockets.Open(frontend, endpoint, _loops.Length, own.Any(endpoint.Overlaps)));
                 own.Add(endpoint);
@@ -291,6 +325,8 @@ public sealed class DataPlane : IDataPlane
             throw;
         }
     }
+
+    private void CloseSurplus(FrontendBook book) => CloseBinds(book, [.. book.Binds.Keys.Except(book.Settings!.Binds)]);
 
     private void CloseBinds(FrontendBook book, ImmutableArray<IPEndPoint> endpoints)
     {

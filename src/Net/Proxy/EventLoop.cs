@@ -155,6 +155,22 @@ internal sealed class EventLoop
         frontend.Listeners.Remove(listener);
         _listeners[_listeners.IndexOf(listener)] = null;
         listener.Close();
+        EndIdleIfClosed(frontend);
+    }
+
+    /// <summary>Gives a listening socket to another frontend.</summary>
+    public void MoveListener(LoopFrontend from, LoopFrontend to, int fd)
+    {
+        if (from.Listeners.Find(each => each.Fd == fd) is not { } listener)
+            return;
+        from.Listeners.Remove(listener);
+        to.Listeners.Add(listener);
+        listener.MoveTo(to);
+        EndIdleIfClosed(from);
+    }
+
+    private void EndIdleIfClosed(LoopFrontend frontend)
+    {
         if (!frontend.IsClosed)
             return;
         foreach (var session in HttpSessions.All)

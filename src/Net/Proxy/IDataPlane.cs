@@ -18,6 +18,15 @@ public interface IDataPlane : IDisposable
     /// <summary>Stops listening. Open sessions go on until they end or are killed.</summary>
     void CloseFrontend(string frontend);
 
+    /// <summary>
+    /// Until <see cref="ReleaseBinds"/>, a frontend that is opened again keeps listening on endpoints that it no longer has. Another
+    /// frontend can then take them over without a client being refused.
+    /// </summary>
+    void HoldBinds();
+
+    /// <summary>Closes the held endpoints that no frontend has taken.</summary>
+    void ReleaseBinds();
+
     /// <summary>Replaces the servers that new connections of a backend may use.</summary>
     /// <exception cref="ListenException">A file for TLS with its servers cannot be used; the former servers stay.</exception>
     void ReplacePool(ServerPool pool);

@@ -72,6 +72,13 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
         _ = FileDescriptor.Close(fd);
     }
 
+    /// <summary>Accepts for another frontend from now on.</summary>
+    public void MoveTo(LoopFrontend next)
+    {
+        frontend = next;
+        ResumeAtLimit();
+    }
+
     public void ResumeAtLimit()
     {
         if (_atLimit)

@@ -32,7 +32,20 @@ public sealed class FakeDataPlane : IDataPlane
         Frontends[frontend.Name] = frontend;
     }
 
-    public void CloseFrontend(string frontend) => Frontends.TryRemove(frontend, out _);
+    public void CloseFrontend(string frontend)
+    {
+        if (Frontends.TryRemove(frontend, out _) && Frontends.IsEmpty)
+            HasClosedLastFrontend = true;
+    }
+
+    /// <summary>True if there was a moment without any listener.</summary>
+    public bool HasClosedLastFrontend { get; private set; }
+
+    public bool HoldsBinds { get; private set; }
+
+    public void HoldBinds() => HoldsBinds = true;
+
+    public void ReleaseBinds() => HoldsBinds = false;
 
     public ClientGuard Guard { get; } = new();
 
