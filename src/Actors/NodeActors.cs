@@ -167,6 +167,9 @@ internal static class NodeActors
                 settings => CertificateActor.Props(settings, services.ClusterCertificate, services.Problems, services.Time, timings))
             .Answers<ICertificateQuery>();
 
+        yield return new ChildSpec("templates", Lifetime.Node, settings => TemplateActor.Props(Replication(settings), services.Templates))
+            .Receives<ClusterPicture>();
+
         yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));
 
         yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, timings))

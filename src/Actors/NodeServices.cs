@@ -51,6 +51,9 @@ public sealed record NodeServices(
     /// <summary>What this node does for VIPs that all nodes serve.</summary>
     public SpreadBook Spread { get; } = new();
 
+    /// <summary>Which address each template server has; the registry that <see cref="Names"/> uses.</summary>
+    public TemplateRegistry Templates { get; init; } = new(Time);
+
     /// <summary>What VIPs depend on beside their interface.</summary>
     public ITrackBoard Tracks { get; init; } = TrackBoard.Empty;
 

@@ -89,7 +89,7 @@ public sealed record NodeTimings
     public TimeSpan LossDoubt { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a node's process may stall before new clients of spread VIPs go to other nodes. It keeps its connections.</summary>
-    public TimeSpan StallTimeout { get; init; } = TimeSpan.FromMilliseconds(400);
+    public TimeSpan StallTimeout { get; init; } = TimeSpan.FromMilliseconds(300);
 
     /// <summary>From the release of the addresses until listeners close where VIPs are spread: by then nobody hands new clients to this node any more.</summary>
     public TimeSpan SpreadGrace { get; init; } = TimeSpan.FromMilliseconds(1500);

@@ -81,10 +81,12 @@ internal static class NodeCommand
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail));
             checks = new CheckScheduler();
             var names = new HostNames();
+            TemplateFile.Attach(names.Templates);
             var banFile = BanFile.OfService(problems);
             var services = new NodeServices(
                 redundancy, dataPlane, handover, new ProbeFactory(names), checks, names, new PlanMemory(), TimeProvider.System)
             {
+                Templates = names.Templates,
                 Tracks = tracks,
                 Notify = notify,
                 News = news,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote;
@@ -8,6 +9,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Intent;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
+using HaActors.Net.Names;
 using HaActors.Tests.Fakes;
 using ClusterExtension = Akka.Cluster.Cluster;
 
@@ -38,6 +40,9 @@ public sealed class TestNode
 
     public Address Address { get; }
 
+    /// <summary>Resolves every name to 10.0.0.22. The node replicates its templates.</summary>
+    public required HostNames Names { get; init; }
+
     public required IntentMemory Intent { get; init; }
 
     public static TestNode Start(
@@ -50,10 +55,12 @@ public sealed class TestNode
         var handover = new FakeHandover();
         var probes = new FakeProbes();
         var engine = lan.Join(name);
+        var names = new HostNames(_ => [IPAddress.Parse("10.0.0.22")]);
         var services = new NodeServices(
             engine, dataPlane, handover, probes, new CheckScheduler(), new FakeNames(), new PlanMemory(), TimeProvider.System)
         {
             IsClusterAuthenticated = isAuthenticated,
+            Templates = names.Templates,
         };
         services.Intent.Current = intent ?? OperatorIntent.Empty;
         var timings = new NodeTimings
@@ -69,7 +76,7 @@ public sealed class TestNode
             ReleaseTimeout = TestCluster.Patience,
         };
         var guardian = system.ActorOf(NodeGuardian.Props(new SettingsInForce(Samples.Settings(name, vips) with { Placement = placement, Backends = [backend] }), services, timings), "ha");
-        return new TestNode(name, system, guardian, engine, dataPlane, handover, probes) { Intent = services.Intent };
+        return new TestNode(name, system, guardian, engine, dataPlane, handover, probes) { Intent = services.Intent, Names = names };
     }
 
     /// <summary>What planned moves of a VIP asked of the system, in order.</summary>

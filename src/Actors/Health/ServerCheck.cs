@@ -27,6 +27,7 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
     private DateTimeOffset _since = services.Verdicts.Recall(backend.Name, server)?.Since ?? services.Time.GetUtcNow();
     private long _life;
     private long _failedBefore;
+    private bool _isAssumed;    // The own state comes from init-state and no check has confirmed it.
 
     /// <summary>Whether it has ever probed.</summary>
     public bool HasBegun => _life != 0;
@@ -35,7 +36,18 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
     public bool IsSample { get; set; }
 
     /// <summary>Probes go on from what is known of the server.</summary>
-    public void Begin() => Probe(start with { Counter = services.Verdicts.CounterOf(backend.Name, server) });
+    public void Begin()
+    {
+        var known = services.Verdicts.CounterOf(backend.Name, server);
+        var counter = (known.State, server.Health.InitState) switch
+        {
+            (HealthState.Starting, InitState.FullyDown) => new HealthCounter(HealthState.Down, 0),
+            (HealthState.Starting, InitState.FullyUp) => new HealthCounter(HealthState.Up, 0),
+            _ => known,
+        };
+        _isAssumed = counter != known;
+        Probe(start with { Counter = counter });
+    }
 
     public void Reported(Told told)
     {
@@ -43,6 +55,7 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
             return;
 
         _own = told.Report;
+        _isAssumed &= _own.State is HealthState.GoingUp or HealthState.GoingDown;
         RestOffDuty();
         Conclude();
     }
@@ -93,7 +106,7 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
 
     private void Conclude()
     {
-        if ((_running is null || _own.State == HealthState.Starting) && _duty.Relied is { } relied)
+        if ((_running is null || _own.State == HealthState.Starting || _isAssumed) && _duty.Relied is { } relied)
             Tell(relied.State, new ProbeResult(ProbeCode.Unknown, $"{relied.Node}: {relied.Check}", TimeSpan.Zero));
         else if (_own.Last.Code != ProbeCode.Unknown)
             Tell(_own.State, _own.Last);

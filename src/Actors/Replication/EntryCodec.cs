@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
+using HaActors.Net.Names;
 using HaActors.Net.Proxy;
 
 namespace HaActors.Actors.Replication;
@@ -50,6 +51,7 @@ internal static class EntryCodec<TEntry>
     MaxDepth = 8)]
 [JsonSerializable(typeof(Ban))]
 [JsonSerializable(typeof(StickEntry))]
+[JsonSerializable(typeof(TemplateAssignment))]
 [JsonSerializable(typeof(SharedTicketKey))]
 [JsonSerializable(typeof(LimitCountBatch))]
 [JsonSerializable(typeof(ClusterMessages.TrafficReport))]

@@ -22,6 +22,9 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     // The first good verdicts on a large backend come one by one. Each update would make a pool of the few that are known, and a report to every peer.
     private static readonly TimeSpan FirstVerdictsWait = TimeSpan.FromMilliseconds(300);
 
+    // A session that begins on a backup stays there, so backups wait this long for the first checks of the active servers.
+    private static readonly TimeSpan BackupWait = TimeSpan.FromSeconds(2);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly BackendSettings _backend;
     private readonly NodeSettings _node;
@@ -71,6 +74,8 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
                 _checks[server.Name] = known;
         }
 
+        if (_backend.Servers.Any(server => server.Backup))
+            Timers.StartSingleTimer(nameof(BackupWait), UpdateNow.Instance, BackupWait);
         Update();
     }
 
@@ -128,13 +133,16 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
         Timers.Cancel(nameof(FirstVerdictsWait));
         var changes = _changes.After(StateOf, _admin.StateOf);
         var candidates = _backend.Servers.Select(Candidate).ToList();
-        var pool = PoolRules.PoolOf(_backend, candidates, _node.Address);
+        var eligible = candidates.ConvertAll(UncheckedServers.AsConfigured);
+        if (_pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.AwaitsActive(eligible))
+            eligible.RemoveAll(server => server.Settings.Backup);
+        var pool = PoolRules.PoolOf(_backend, eligible, _node.Address);
         var starting = candidates.Exists(server => server.State == HealthState.Starting);
         // Until a first verdict nothing is known: the data plane, which outlives the actor system, keeps the pool that it has.
         // Nor does a sample get the clients of all the others.
         var undecided = _pool is null && starting && (pool.Servers.IsEmpty || HasOnlySample);
         if (undecided && _isNew)
-            UseUnjudged(candidates);
+            UseUnjudged(eligible);
         if (!undecided && pool != _pool)
         {
             try
@@ -169,7 +177,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     /// </summary>
     private void UseUnjudged(IEnumerable<ServerCandidate> candidates)
     {
-        var pool = PoolRules.PoolOf(_backend, candidates.Select(server => server.State == HealthState.Starting ? server with { State = HealthState.Up } : server), _node.Address);
+        var pool = PoolRules.PoolOf(_backend, candidates.Select(UncheckedServers.AsLastResort), _node.Address);
         if (pool == _unjudged)
             return;
         try
@@ -185,7 +193,8 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     /// <summary>What a change leads to, once the pool is as it should be.</summary>
     private void Follow(ServerSettings server, bool isUp, bool isFirst)
     {
-        if (!isUp && !isFirst && server.Health.ShutdownSessions)
+        // Also after the first check: the server may have received sessions while it was unchecked.
+        if (!isUp && server.Health.ShutdownSessions)
             _services.DataPlane.KillSessions(new SessionFilter(Backend: _backend.Name, Server: server.Name), SessionOutcome.ServerDown);
 
         if (!isFirst || (_backend.Notify.First && _backend.IsChecked(server)))

@@ -19,6 +19,7 @@ public sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, long> _errorsTold = [];
     private readonly RepeatedFaults _handshakes;
     private readonly RepeatedFaults _ports;
+    private readonly RepeatedFaults _responses;
     private TrafficMessages.CountersRead? _last;
     private TrafficMessages.BackendTraffic? _said;
     private IActorRef? _drainAsker;
@@ -26,6 +27,7 @@ public sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
     public ConnectionHandlerActor(BackendSettings backend, IDataPlane dataPlane, TimeProvider time)
     {
         (_backend, _dataPlane, _handshakes, _ports) = (backend, dataPlane, new RepeatedFaults(time), new RepeatedFaults(time));
+        _responses = new RepeatedFaults(time);
 
         Receive<TrafficMessages.CountersRead>(Count);
         Receive<TrafficMessages.DrainSessions>(Drain);
@@ -66,6 +68,9 @@ public sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
     {
         if (server.HandshakeFault is { } fault && _handshakes.IsNews(server.Server, server.HandshakeErrors, fault, timestamp))
             _log.Warning("{0}/{1}: no TLS with it: {2}; {3} connections have failed so", _backend.Name, server.Server, fault, server.HandshakeErrors);
+
+        if (server.ResponseFault is { } reason && _responses.IsNews(server.Server, server.InvalidResponses, reason, timestamp))
+            _log.Warning("{0}/{1}: invalid HTTP response: {2}; {3} so far", _backend.Name, server.Server, reason, server.InvalidResponses);
 
         if (!_ports.IsNews(server.Server, server.NoPorts, "", timestamp))
             return;

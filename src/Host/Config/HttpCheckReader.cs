@@ -25,6 +25,7 @@ internal static partial class HttpCheckReader
             ExpectedText = section.Text("expect-string"),
             ExpectedPattern = Pattern(section),
             DrainsOn404 = section.Flag("disable-on-404"),
+            AcceptsInvalidResponse = section.Flag("accept-invalid-response"),
         };
     }
 

@@ -57,6 +57,7 @@ internal static partial class ProbeReader
         ["host"] = Http,
         ["expect-status"] = Http,
         ["disable-on-404"] = Http,
+        ["accept-invalid-response"] = Http,
         ["headers"] = Http,
         ["body"] = Http,
         ["expect-string"] = Http,

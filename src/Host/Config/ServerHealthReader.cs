@@ -13,6 +13,15 @@ internal static partial class ServerHealthReader
 
     private static readonly Dictionary<string, bool> MarkedDown = new() { ["none"] = false, ["shutdown-sessions"] = true };
 
+    private static readonly Dictionary<string, InitState> InitStates = new()
+    {
+        ["auto"] = InitState.Auto,
+        ["down"] = InitState.Down,
+        ["fully-down"] = InitState.FullyDown,
+        ["up"] = InitState.Up,
+        ["fully-up"] = InitState.FullyUp,
+    };
+
     public static ServerHealthSettings Read(Section section)
     {
         var port = section.Integer("agent-port", 0, 65535);
@@ -22,7 +31,10 @@ internal static partial class ServerHealthReader
             port == 0 ? null : agent,
             Track(section),
             section.Duration("slowstart", TimeSpan.Zero, Longest),
-            section.Choice("on-marked-down", MarkedDown));
+            section.Choice("on-marked-down", MarkedDown))
+        {
+            InitState = section.Choice("init-state", InitStates),
+        };
     }
 
     private static ImmutableArray<ServerName> Track(Section section)

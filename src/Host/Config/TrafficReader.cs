@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model;
+using HaActors.Net.Names;
 using HaActors.Net.Proxy;
 
 namespace HaActors.Host.Config;
@@ -242,12 +243,13 @@ internal static class TrafficReader
     /// <summary>One server, or with <c>template</c> several that share a name.</summary>
     private static IEnumerable<ServerSettings> ReadServers(string name, Section section, Section checkDefaults)
     {
-        const int most = 1000;
-        var count = section.Find("template") is null ? 0 : section.Integer("template", 1, most);
+        var count = section.Find("template") is null ? 0 : section.Integer("template", 1, TemplateAssignment.MaxSize);
         var server = ReadServer(name, section, checkDefaults);
         if (count > 0 && IPAddress.TryParse(server.Host, out _))
             section.Reading.Fail(section.Scalar("template")!, "needs an address with a name, which may have several addresses");
-        return count == 0 ? [server] : Enumerable.Range(1, count).Select(place => server with { Name = $"{name}{place}", Place = place });
+        return count == 0
+            ? [server]
+            : Enumerable.Range(1, count).Select(place => server with { Name = $"{name}{place}", Place = place, TemplateSize = count });
     }
 
     private static ServerSettings ReadServer(string name, Section section, Section checkDefaults)

@@ -1,5 +1,6 @@
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Net.Health;
 
@@ -59,6 +60,8 @@ internal sealed class HttpProbe : Probe
             if (parsed.State != HttpHeadState.Whole)
                 continue;
 
+            if (!_http.AcceptsInvalidResponse && Validate(head.AsSpan(parsed.Start..parsed.End)) is not HeadError.None and var error)
+                return (ProbeCode.L7RSP, $"invalid response: {error.DescribeResponse()}");
             if (_http.DrainsOn404 && parsed.Status == NotFound)
                 return (ProbeCode.L7OKC, parsed.StatusLine);
             if (!_http.Statuses.Any(range => parsed.Status >= range.Min && parsed.Status <= range.Max))
@@ -71,6 +74,9 @@ internal sealed class HttpProbe : Probe
             return missing is null ? (ProbeCode.L7OK, parsed.StatusLine) : (ProbeCode.L7RSP, missing);
         }
     }
+
+    /// <summary>Uses the proxy's parser, so that a server whose responses clients never get does not pass its check.</summary>
+    private HeadError Validate(Span<byte> head) => new ResponseHead().Parse(head, _http.Method == "HEAD");
 
     /// <summary>What the body should have and has not; null: it is as expected. HAProxy counts such an answer as L7RSP.</summary>
     private async Task<string?> MissingAsync(HttpBody body, ProbeConnection connection, byte[] buffer, CancellationToken cancel)

@@ -16,8 +16,29 @@ public sealed record ServerHealthSettings(AgentSettings? Agent, ImmutableArray<S
     /// <summary>Null: the backend's check is its check.</summary>
     public CheckSettings? Check { get; init; }
 
+    public InitState InitState { get; init; }
+
     /// <summary>Nothing of all this.</summary>
     public static ServerHealthSettings None { get; } = new(null, [], TimeSpan.Zero, false);
+}
+
+/// <summary>What is assumed of a checked server before its first check (HAProxy <c>init-state</c>).</summary>
+public enum InitState
+{
+    /// <summary>Usable after a node's start while no other server is up, unless its sessions end when it goes down.</summary>
+    Auto,
+
+    /// <summary>Not usable; the first check decides.</summary>
+    Down,
+
+    /// <summary>Not usable until <c>rise</c> checks have succeeded.</summary>
+    FullyDown,
+
+    /// <summary>Usable; the first check decides.</summary>
+    Up,
+
+    /// <summary>Usable until <c>fall</c> checks have failed.</summary>
+    FullyUp,
 }
 
 /// <summary>A server of a backend.</summary>

@@ -164,11 +164,14 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     /// <summary>Host and port as one text.</summary>
     public string Address => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
-    /// <summary>Which of the addresses of its name it has, from 1 on, in their order as numbers; 0: any (HAProxy <c>server-template</c>).</summary>
+    /// <summary>Its number among the servers of a template, from 1; 0 without a template (HAProxy <c>server-template</c>).</summary>
     public int Place { get; init; }
 
+    /// <summary>The number of servers in its template.</summary>
+    public int TemplateSize { get; init; }
+
     /// <summary>What <see cref="Names.IHostNames"/> is asked for.</summary>
-    public string Lookup => Place == 0 ? Host : $"{Host}/{Place}";
+    public string Lookup => Place == 0 ? Host : $"{Host}/{Place}/{TemplateSize}";
 
     /// <summary>Sessions at once per node, 1-1000000; more wait (HAProxy <c>maxconn</c>). 0: no limit.</summary>
     public int MaxConnections { get; init; }

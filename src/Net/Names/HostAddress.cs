@@ -24,12 +24,4 @@ public sealed record HostAddress(IPAddress? Address, string Failure)
             ?? found.FirstOrDefault(address => address.AddressFamily == AddressFamily.InterNetwork)
             ?? found[0],
         "");
-
-    /// <summary>One of several servers that share a name: the same on all nodes, whatever order their name servers have.</summary>
-    /// <param name="place">From 1 on.</param>
-    internal static HostAddress At(int place, IPAddress[] found, string name)
-    {
-        IPAddress[] ordered = [.. found.Distinct().OrderBy(address => address.AddressFamily).ThenBy(address => Convert.ToHexString(address.GetAddressBytes()), StringComparer.Ordinal)];
-        return place <= ordered.Length ? new HostAddress(ordered[place - 1], "") : new HostAddress(null, $"{name} has {ordered.Length} addresses, and this is server {place}");
-    }
 }

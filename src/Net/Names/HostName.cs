@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Health;
 
@@ -7,8 +8,7 @@ namespace HaActors.Net.Names;
 /// One name and the last address that it had, which serves on while no name server answers. Lookups run one at a time, on a thread of their own:
 /// the system's resolver blocks for ten seconds and more when a name server is silent, and the thread pool carries the checks and the cluster.
 /// </summary>
-/// <param name="place">Which of its addresses is meant, from 1 on; 0: any.</param>
-internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, TimeProvider time, int place = 0)
+internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, TimeProvider time)
 {
     /// <summary>Between lookups while there is no address, as at a start before the network is there.</summary>
     public static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
@@ -20,11 +20,21 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     private volatile HostAddress _known = HostAddress.Awaited;
     private TaskCompletionSource<HostAddress>? _underWay;
     private long _endedAt;
+    private ImmutableArray<IPAddress> _addresses = [];
 
     /// <summary>Something else than before is known; raised on the thread of the lookup.</summary>
     public event Action? Changed;
 
+    public string Name => name;
+
     public HostAddress Known => _known;
+
+    /// <summary>The addresses of the last successful lookup, in numeric order. It is the same array for as long as they are the same.</summary>
+    public ImmutableArray<IPAddress> Addresses()
+    {
+        lock (_gate)
+            return _addresses;
+    }
 
     /// <summary>Begins a lookup if one is due.</summary>
     /// <returns>What is known; while that is no address, what the lookup under way finds.</returns>
@@ -46,27 +56,35 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
 
     private void LookUp()
     {
-        var (before, now) = (_known, Found());
+        var (before, addresses) = (_known, Addresses());
+        var now = Found(ref addresses);
+        var hasChanged = now != before || addresses != Addresses();
         TaskCompletionSource<HostAddress> ended;
         lock (_gate)
         {
-            _known = now;
+            (_addresses, _known) = (addresses, now);
             _endedAt = time.GetTimestamp();
             ended = _underWay!;
             _underWay = null;
         }
 
         ended.SetResult(now);
-        if (now != before)
+        if (hasChanged)
             Changed?.Invoke();
     }
 
-    private HostAddress Found()
+    private HostAddress Found(ref ImmutableArray<IPAddress> addresses)
     {
         try
         {
             var found = lookUp(name);
-            return found.Length == 0 ? Failed("it has no address") : place == 0 ? _known.After(found) : HostAddress.At(place, found, name);
+            if (found.Length == 0)
+                return Failed("it has no address");
+            var ordered = found.Distinct().OrderBy(address => address.AddressFamily)
+                .ThenBy(address => Convert.ToHexString(address.GetAddressBytes()), StringComparer.Ordinal).ToImmutableArray();
+            if (!ordered.SequenceEqual(addresses))
+                addresses = ordered;
+            return _known.After(found);
         }
         catch (Exception error)
         {

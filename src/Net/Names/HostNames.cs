@@ -13,15 +13,36 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ConcurrentDictionary<string, HostName> _names = new(StringComparer.OrdinalIgnoreCase);
 
-    public HostAddress Find(string host) => Literal(host) ?? NameOf(host).Known;
+    /// <summary>Which address of its name each template server has.</summary>
+    public TemplateRegistry Templates { get; } = new(time ?? TimeProvider.System);
 
-    public Task<HostAddress> FindAsync(string host) => Literal(host) is { } known ? Task.FromResult(known) : NameOf(host).RenewAsync();
+    public HostAddress Find(string host)
+    {
+        if (Literal(host) is { } literal)
+            return literal;
+        var name = NameOf(host);
+        var known = name.Known;
+        if (known.Address is null || host.Split('/') is not [_, var place, var size])
+            return known;
+
+        return Templates.AddressOf(name.Name, Number(place), Number(size), name.Addresses) is { } address
+            ? known with { Address = address }
+            : new HostAddress(null, $"{name.Name} has {name.Addresses().Length} addresses, and none is left for server {place}");
+    }
+
+    public async Task<HostAddress> FindAsync(string host)
+    {
+        if (Literal(host) is null)
+            await NameOf(host).RenewAsync().ConfigureAwait(false);
+        return Find(host);
+    }
 
     public IDisposable Follow(IEnumerable<string> hosts, Action changed) =>
-        new Following([.. hosts.Where(host => Literal(host) is null).Select(NameOf).Distinct()], changed, _time);
+        new Following([.. hosts.Where(host => Literal(host) is null).Select(NameOf).Distinct()], changed, Templates, _time);
 
-    private HostName NameOf(string host) => _names.GetOrAdd(host, text =>
-        text.Split('/') is [var name, var place] ? new HostName(name, _lookUp, _time, int.Parse(place, CultureInfo.InvariantCulture)) : new HostName(text, _lookUp, _time));
+    private HostName NameOf(string host) => _names.GetOrAdd(host.Split('/')[0], name => new HostName(name, _lookUp, _time));
+
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
     private static HostAddress? Literal(string host) => IPAddress.TryParse(host, out var address) ? new HostAddress(address, "") : null;
 
@@ -29,11 +50,13 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     {
         private readonly HostName[] _names;
         private readonly Action _changed;
+        private readonly TemplateRegistry _templates;
         private readonly ITimer? _timer;
 
-        public Following(HostName[] names, Action changed, TimeProvider time)
+        public Following(HostName[] names, Action changed, TemplateRegistry templates, TimeProvider time)
         {
-            (_names, _changed) = (names, changed);
+            (_names, _changed, _templates) = (names, changed, templates);
+            templates.Changed += OnReassigned;
             foreach (var name in names)
                 name.Changed += changed;
             // A name knows itself when it is due; until then this costs next to nothing.
@@ -44,8 +67,15 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
         public void Dispose()
         {
             _timer?.Dispose();
+            _templates.Changed -= OnReassigned;
             foreach (var name in _names)
                 name.Changed -= _changed;
+        }
+
+        private void OnReassigned(TemplateAssignment assignment)
+        {
+            if (_names.Any(name => name.Name.Equals(assignment.Host, StringComparison.OrdinalIgnoreCase)))
+                _changed();
         }
 
         private void Renew()

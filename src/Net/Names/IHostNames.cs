@@ -6,7 +6,7 @@ namespace HaActors.Net.Names;
 public interface IHostNames
 {
     /// <summary>What is known of a host now; never waits and looks nothing up.</summary>
-    /// <param name="host">A name, or an address, which is its own. <c>NAME/2</c>: the second of its addresses, in their order as numbers.</param>
+    /// <param name="host">A name, or an address, which is its own. <c>NAME/2/5</c>: the second server of a template of five.</param>
     HostAddress Find(string host);
 
     /// <summary>What is known of a host, looked up again if that is due. Waits for the lookup only while there is no address at all.</summary>

@@ -223,6 +223,12 @@ public sealed record ServerCounters(
     /// <summary>Why the last of them failed; null: none did.</summary>
     public string? HandshakeFault { get; init; }
 
+    /// <summary>Responses that violated HTTP.</summary>
+    public long InvalidResponses { get; init; }
+
+    /// <summary>What was wrong with the last of them; null if there was none.</summary>
+    public string? ResponseFault { get; init; }
+
     /// <summary>Connection attempts for which this node had no free port; they are not among <see cref="ConnectErrors"/>.</summary>
     public long NoPorts { get; init; }
 

@@ -58,6 +58,8 @@ internal sealed class ServerBook(string backend, string server, int loops, Stron
             Redispatches = Cells.Sum(ServerCounter.Redispatches),
             HandshakeErrors = Cells.Sum(ServerCounter.HandshakeErrors),
             HandshakeFault = Load.HandshakeFault,
+            InvalidResponses = Load.InvalidResponses,
+            ResponseFault = Load.ResponseFault,
             NoPorts = Cells.Sum(ServerCounter.NoPorts),
             ErrorsInARow = Load.Errors.Count,
             BadAnswersInARow = Load.BadAnswers.Count,

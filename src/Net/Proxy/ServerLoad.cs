@@ -9,6 +9,7 @@ namespace HaActors.Net.Proxy;
 /// <param name="isBackendUsed">Set with the first place that is taken at any server of the backend.</param>
 internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 {
+    private long _invalidResponses;
     /// <summary>What <see cref="TryEnter"/> takes for no limit.</summary>
     public const int NoLimit = int.MaxValue;
 
@@ -30,6 +31,17 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 
     /// <summary>Why the last handshake with it broke; null: none did. For the log.</summary>
     public string? HandshakeFault { get; set; }
+
+    /// <summary>What was wrong with the last response that violated HTTP; null if there was none.</summary>
+    public string? ResponseFault { get; private set; }
+
+    public long InvalidResponses => Volatile.Read(ref _invalidResponses);
+
+    public void CountInvalidResponse(string reason)
+    {
+        ResponseFault = reason;
+        Interlocked.Increment(ref _invalidResponses);
+    }
 
     public long Open => Volatile.Read(ref _open);
 

@@ -50,14 +50,14 @@ public sealed class ServerChangesTests : ActorTest
     }
 
     [Fact]
-    public async Task First_verdict_ends_no_sessions()
+    public async Task Failed_first_check_ends_the_sessions_that_began_before_it()
     {
         var backend = StartBackend(S1 with { Health = ServerHealthSettings.None with { ShutdownSessions = true } });
         backend.Tell(Verdict("s1", HealthState.Down));
         backend.Tell(Verdict("s2", HealthState.Up));
-        await PoolAsync(pool => pool.Servers.Length == 1);
 
-        Assert.Empty(DataPlane.Ended);
+        await UntilAsync(() => !DataPlane.Ended.IsEmpty);
+        Assert.Equal((new SessionFilter(Backend: "app", Server: "s1"), SessionOutcome.ServerDown), Assert.Single(DataPlane.Ended));
     }
 
     [Fact]

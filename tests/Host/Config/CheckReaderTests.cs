@@ -177,6 +177,7 @@ public sealed class CheckReaderTests
     [InlineData("servers.s1.agent-addr = \"a b\"", "servers.s1.agent-addr", "must be an address or a host name")]
     [InlineData("servers.s1.slowstart = 2h", "servers.s1.slowstart", "must be a duration with a unit, 0s-1h")]
     [InlineData("servers.s1.on-marked-down = kill", "servers.s1.on-marked-down", "must be one of: none, shutdown-sessions")]
+    [InlineData("servers.s1.init-state = on", "servers.s1.init-state", "must be one of: auto, down, fully-down, up, fully-up")]
     [InlineData("notify-up = [\"bin/up\"]", "notify-up[0]", "must be the absolute path of a program")]
     [InlineData("notify-timeout = 0s", "notify-timeout", "must be a duration with a unit, 10ms-1h")]
     [InlineData("check { spread-checks = 51 }", "check.spread-checks", "must be a whole number, 0-50")]

@@ -311,7 +311,7 @@ public sealed class HaproxyImportTests
     {
         var import = Importing.Of(haproxy: "global\n tune.bufsize 65536\nlisten www\n bind *:80\n server-template web 1-3 tasks.web:8080 check\n server extra 10.0.10.4:80\n");
 
-        Assert.Equal(["web1 tasks.web/1", "web2 tasks.web/2", "web3 tasks.web/3", "extra 10.0.10.4"], import.Good().Backends.Single().Servers.Select(server => $"{server.Name} {server.Lookup}"));
+        Assert.Equal(["web1 tasks.web/1/3", "web2 tasks.web/2/3", "web3 tasks.web/3/3", "extra 10.0.10.4"], import.Good().Backends.Single().Servers.Select(server => $"{server.Name} {server.Lookup}"));
         Assert.DoesNotContain(import.Remarks, remark => remark.Contains("template", StringComparison.Ordinal) || remark.Contains("bufsize", StringComparison.Ordinal));
     }
 

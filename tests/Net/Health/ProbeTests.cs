@@ -101,6 +101,12 @@ public sealed class ProbeTests : IDisposable
     [InlineData("220 mail ready\r\n", ProbeCode.L7RSP, "not an HTTP status line: 220 mail ready")]
     [InlineData("HTTP/1.1 200 OK\r\nA: b\r\n", ProbeCode.L7RSP, "closed within the response head")]
     [InlineData("", ProbeCode.L7RSP, "closed without an answer")]
+    [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n", ProbeCode.L7OK, "HTTP/1.1 200 OK")]
+    [InlineData("HTTP/1.1 200 OK\r\nX : 1\r\n\r\n", ProbeCode.L7RSP, "invalid response: a header name is followed by white space")]
+    [InlineData(
+        "HTTP/1.1 200 OK\r\nContent-Length: 2, 3\r\n\r\n",
+        ProbeCode.L7RSP,
+        "invalid response: Content-Length is not a number, or has different values")]
     public async Task Http_probe_judges_the_answer(string answer, ProbeCode code, string detail)
     {
         var run = Run(Get);

@@ -36,10 +36,11 @@ public sealed class HostNamesTests
     {
         _answer = () => ["10.0.0.11", "10.0.0.2", "10.0.0.2"];
 
-        var found = await Task.WhenAll(Enumerable.Range(1, 3).Select(place => _names.FindAsync($"app/{place}")));
+        var found = await Task.WhenAll(Enumerable.Range(1, 3).Select(place => _names.FindAsync($"app/{place}/3")));
 
         Assert.Equal(["10.0.0.2", "10.0.0.11", null], found.Select(host => host.Address?.ToString()));
-        Assert.Equal("app has 2 addresses, and this is server 3", found[2].Failure);
+        Assert.Equal("app has 2 addresses, and none is left for server 3", found[2].Failure);
+        Assert.Single(_asked);
     }
 
     [Theory]

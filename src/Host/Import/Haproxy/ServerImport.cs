@@ -87,7 +87,7 @@ internal sealed class ServerImport
         {
             switch (word)
             {
-                case "weight" or "maxconn" or "on-marked-down" or "agent-port":
+                case "weight" or "maxconn" or "on-marked-down" or "init-state" or "agent-port":
                     block.Set(word, value);
                     break;
                 case "cookie" or "agent-addr" or "agent-send":

@@ -32,6 +32,8 @@ internal enum AnswerState
 /// </summary>
 internal sealed unsafe class HttpAnswer(Session session)
 {
+    public const string MalformedChunk = "the chunked encoding of the body is malformed";
+
     // Interim answers in a row before other sessions get their turn: a server may send them without end.
     private const int TurnsBeforeYield = 8;
 
@@ -87,8 +89,12 @@ internal sealed unsafe class HttpAnswer(Session session)
                 continue;
             }
 
-            if (error != HeadError.None || (head.Status == 101 && (!request.Upgrades || request.Body.IsBlocked)))
-                return Blame(server);
+            if (error != HeadError.None)
+                return Blame(server, error.DescribeResponse());
+            if (head.Status == 101 && (!request.Upgrades || request.Body.IsBlocked))
+                return Blame(server, "status 101 without a complete upgrade request");
+            if (head.HadAmbiguousLength)
+                server.Server.Load.CountInvalidResponse(HeadError.AmbiguousLength.DescribeResponse());
             // RFC 8441 section 5: any success tells a client of HTTP/2 that it has its WebSocket.
             if (request.Upgrades && session.Client.IsStream && head.Status is >= 200 and < 300)
                 return AnswerState.Bad;
@@ -143,8 +149,9 @@ internal sealed unsafe class HttpAnswer(Session session)
     /// <summary>Gives back what it holds.</summary>
     public void Drop() => _held.Drop();
 
-    private static AnswerState Blame(ServerConnection server)
+    private static AnswerState Blame(ServerConnection server, string reason)
     {
+        server.Server.Load.CountInvalidResponse(reason);
         server.Server.AnsweredBadly();
         return AnswerState.Bad;
     }
@@ -194,7 +201,7 @@ internal sealed unsafe class HttpAnswer(Session session)
         Body.IsLast = !transaction.ClientGoesOn && request.Body.IsOver;
         Body.Take(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length, out var start, out var length);
         if (!isWritten || writer.Length + (coding == ContentCoding.None ? 0 : BodyEncoder.Growth) > start || Body.State == PumpState.Malformed)
-            return Blame(server);
+            return Blame(server, Body.State == PumpState.Malformed ? MalformedChunk : "the head does not fit its buffer after the response rules");
 
         if (!Body.IsAllRead)
             server.AwaitRest();

@@ -283,6 +283,8 @@ internal sealed class HttpTransaction : IExchangeOwner
         if (state is not (PumpState.SourceBroken or PumpState.Malformed))
             return;
         Server?.Server.AnsweredBadly();
+        if (state == PumpState.Malformed)
+            Server?.Server.Load.CountInvalidResponse(HttpAnswer.MalformedChunk);
         Break(state == PumpState.Malformed ? SessionOutcome.BadAnswer : SessionOutcome.ServerReset);
     }
 

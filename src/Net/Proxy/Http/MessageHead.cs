@@ -47,7 +47,7 @@ internal abstract class MessageHead(bool isAnswer)
     public long ContentLength { get; protected set; }
 
     /// <summary>Whether the sender keeps its connection open after this message, RFC 9112 section 9.3.</summary>
-    public bool KeepsAlive { get; private set; }
+    public bool KeepsAlive { get; protected set; }
 
     /// <summary>Whether the connection option <c>upgrade</c> and the field Upgrade are there.</summary>
     public bool AsksUpgrade { get; private set; }

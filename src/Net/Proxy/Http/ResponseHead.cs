@@ -15,6 +15,9 @@ internal sealed class ResponseHead() : MessageHead(isAnswer: true)
     /// <summary>With <see cref="BodyKind.Chunked"/>: the content has another transfer coding inside the chunks.</summary>
     public bool IsCoded { get; private set; }
 
+    /// <summary>True if the server sent both Content-Length and Transfer-Encoding. The former has been dropped.</summary>
+    public bool HadAmbiguousLength { get; private set; }
+
     /// <summary>The status line without its CRLF.</summary>
     public ReadOnlySpan<byte> StatusLine(ReadOnlySpan<byte> bytes) => bytes[.._lineLength];
 
@@ -32,8 +35,17 @@ internal sealed class ResponseHead() : MessageHead(isAnswer: true)
             error = ParseFields(bytes, length + 1);
         if (error == HeadError.None)
             error = ReadFraming(bytes);
-        if (error != HeadError.None)
+        HadAmbiguousLength = error == HeadError.AmbiguousLength;
+        if (HadAmbiguousLength)
+        {
+            // RFC 9112 section 6.3, rule 3, as in HAProxy. The connection is not reused, so no byte can be mistaken for another response.
+            Drop(FieldName.ContentLength);
+            (ContentLength, KeepsAlive) = (0, false);
+        }
+        else if (error != HeadError.None)
+        {
             return error;
+        }
 
         if (answersHead || Status is < 200 or 204 or 304)
             Body = BodyKind.None;

@@ -12,7 +12,6 @@ public sealed class AnswerConformanceTests
     [InlineData("Content-Length: 2\r\nContent-Length: 3\r\n\r\nabc")]
     [InlineData("Content-Length: 3, 2\r\n\r\nabc")]
     [InlineData("Content-Length: +3\r\n\r\nabc")]
-    [InlineData("Content-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n")]
     [InlineData("Transfer-Encoding: chunked, chunked\r\n\r\n0\r\n\r\n")]
     [InlineData("Transfer-Encoding: gzip\r\n\r\nabc")]
     [InlineData("Transfer-Encoding: chunked\r\n\r\nxyz\r\n")]
@@ -50,6 +49,22 @@ public sealed class AnswerConformanceTests
         client.Hears(Head + heard);
         client.Say(Get);
         server.Hears(Get);
+    }
+
+    // RFC 9112 section 6.3 rule 3.
+    [Theory]
+    [InlineData("Content-Length: 1\r\nTransfer-Encoding: chunked\r\n")]
+    [InlineData("Transfer-Encoding: chunked\r\nContent-Length: 99\r\n")]
+    public void Response_with_both_lengths_is_forwarded_as_chunked_and_its_connection_is_not_reused(string fields)
+    {
+        using var plane = new HttpPlane();
+        (var client, var server) = plane.Ask();
+        server.Say(Head + fields + "\r\n2\r\nok\r\n0\r\n\r\n");
+        client.Hears(Head + "Transfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n");
+
+        client.Say(Get);
+        plane.Accept().Hears(Get);
+        Assert.Contains("both Content-Length and Transfer-Encoding", plane.S1.ResponseFault);
     }
 
     // RFC 9112 section 6.3 rule 1: these have no body, so what follows is nobody's answer.
@@ -168,5 +183,7 @@ public sealed class AnswerConformanceTests
         Assert.StartsWith("HTTP/1.1 502 ", client.HearsAll());
         client.Dispose();
         Assert.Contains(" 502 ", plane.EndsWith(SessionOutcome.BadAnswer, "PH"));
+        Assert.Equal(1, plane.S1.InvalidResponses);
+        Assert.NotNull(plane.S1.ResponseFault);
     }
 }

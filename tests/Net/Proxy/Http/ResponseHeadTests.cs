@@ -39,7 +39,6 @@ public sealed class ResponseHeadTests
     [InlineData("HTTP/1.1 200 OK\r\nX : 1\r\n\r\n", "SpaceBeforeColon")]
     [InlineData("HTTP/1.1 200 OK\r\n X: 1\r\n\r\n", "FoldedField")]
     [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nContent-Length: 6\r\n\r\n", "BadContentLength")]
-    [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n", "AmbiguousLength")]
     [InlineData("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked, gzip\r\n\r\n", "BadTransferEncoding")]
     [InlineData("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked, chunked\r\n\r\n", "BadTransferEncoding")]
     [InlineData("HTTP/1.0 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", "BadTransferEncoding")]

@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using System.Net;
+
+namespace HaActors.Net.Names;
+
+/// <summary>
+/// Keeps each server of a template at its address while other addresses join and leave the name, so that its cookie, maintenance state
+/// and weight continue to mean the same machine. One per process; thread-safe.
+/// </summary>
+public sealed class TemplateRegistry(TimeProvider time)
+{
+    // Peers may send templates that this node's configuration does not have yet.
+    private const int MaxTemplates = 10_000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<(string Host, int Size), Template> _templates = [];
+
+    /// <summary>Raised on any thread when an assignment that this node uses has changed.</summary>
+    public event Action<TemplateAssignment>? Changed;
+
+    /// <summary>The assignments that this process has used.</summary>
+    public ImmutableArray<TemplateAssignment> InUse()
+    {
+        lock (_lock)
+            return [.. _templates.Values.Where(template => !template.Found.IsDefault).Select(template => template.Shared)];
+    }
+
+    /// <summary>Adopts an assignment from a peer or from disk, if it supersedes the known one.</summary>
+    public void Merge(TemplateAssignment assignment)
+    {
+        lock (_lock)
+        {
+            var key = (assignment.Host, assignment.Addresses.Length);
+            if (!_templates.TryGetValue(key, out var template))
+            {
+                if (_templates.Count < MaxTemplates)
+                    _templates[key] = new Template(assignment);
+                return;
+            }
+
+            if (!assignment.Supersedes(template.Shared))
+                return;
+            template.Shared = assignment;
+            if (template.Found.IsDefault)
+                return;
+            template.Local = assignment.Assign(template.Found, template.Local);
+        }
+
+        Changed?.Invoke(assignment);
+    }
+
+    /// <summary>The address of one server; null if none is left for it.</summary>
+    /// <param name="place">From 1 to <paramref name="size"/>.</param>
+    /// <param name="found">Returns the name's addresses in order, and the same array for as long as they are the same.</param>
+    internal IPAddress? AddressOf(string host, int place, int size, Func<ImmutableArray<IPAddress>> found)
+    {
+        TemplateAssignment? changed = null;
+        IPAddress? address;
+        lock (_lock)
+        {
+            var template = TemplateOf(host.ToLowerInvariant(), size);
+            // Only a change of the name is published, never a merge: nodes with different name servers would overrule each other forever.
+            if (found() is var addresses && addresses != template.Found)
+                changed = Reassign(template, addresses);
+            address = template.Local[place - 1];
+        }
+
+        if (changed is not null)
+            Changed?.Invoke(changed);
+        return address;
+    }
+
+    private TemplateAssignment Reassign(Template template, ImmutableArray<IPAddress> found)
+    {
+        var shared = template.Shared;
+        (template.Found, template.Local) = (found, shared.Assign(found, template.Local));
+        ImmutableArray<string> addresses = [.. template.Local.Zip(shared.Addresses, (now, before) => now?.ToString() ?? before)];
+        if (!addresses.SequenceEqual(shared.Addresses))
+            template.Shared = shared with { Addresses = addresses, Version = shared.Version + 1, ChangedUnixMs = Now };
+        return template.Shared;
+    }
+
+    private Template TemplateOf(string host, int size)
+    {
+        if (_templates.TryGetValue((host, size), out var known))
+            return known;
+
+        // A reload that changes the number of servers leaves the remaining ones at their addresses.
+        var former = _templates.Values.Select(each => each.Shared).Where(each => each.Host == host).MaxBy(each => each.ChangedUnixMs);
+        var addresses = Enumerable.Range(0, size).Select(i => former?.Addresses.ElementAtOrDefault(i) ?? "");
+        return _templates[(host, size)] = new Template(new TemplateAssignment(host, [.. addresses], Now, 0, Now));
+    }
+
+    private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private sealed class Template(TemplateAssignment shared)
+    {
+        public TemplateAssignment Shared { get; set; } = shared;
+
+        /// <summary>The result of this node's last lookup; default before the first.</summary>
+        public ImmutableArray<IPAddress> Found { get; set; }
+
+        public IPAddress?[] Local { get; set; } = [];
+    }
+}
