@@ -57,7 +57,7 @@ internal static class NodeActors
             .Receives<HealthMessages.TrafficErrors>()
             .Receives<ReloadMessages.EndBackends>();
 
-        yield return new ChildSpec("vips", Lifetime.Topology, settings => VipSupervisor.Props(settings, services, timings))
+        yield return new ChildSpec("vips", Lifetime.Topology, settings => VipSupervisor.Props(settings, services.Vips, timings))
             .Critical()
             .Receives<ClusterPicture>()
             .Receives<VipMessages.NodeDisconnected>()

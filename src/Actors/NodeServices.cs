@@ -36,6 +36,12 @@ public sealed record NodeServices(
     /// <summary>The part that health checks use.</summary>
     public HealthServices Health => new(Probes, Checks, Verdicts, Time);
 
+    /// <summary>The part that VIPs use.</summary>
+    public VipServices Vips => new(Redundancy, Memory, Outside, VipPrograms, Notify, Time, Moving, Spreading);
+
+    /// <summary>The part that planned moves use.</summary>
+    public HandoverServices Moving => new(Handover, Moves, Time);
+
     /// <summary>The part that spread VIPs use.</summary>
     public SpreadServices Spreading => new(Spread, Redundancy, Handover, Time);
 

@@ -23,7 +23,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private static readonly TimeSpan DropReportInterval = TimeSpan.FromMinutes(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly NodeServices _services;
+    private readonly VipServices _services;
     private readonly NodeTimings _timings;
     private readonly PreferenceSelector _preferences;
     private readonly Dictionary<string, VipSettings> _known;
@@ -47,7 +47,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private bool _isReleased;
     private int _releasedCount;
 
-    public VipSupervisor(ServiceSettings settings, NodeServices services, NodeTimings timings)
+    public VipSupervisor(ServiceSettings settings, VipServices services, NodeTimings timings)
     {
         (_settings, _services, _timings) = (settings, services, timings);
         _known = settings.Vips.ToDictionary(vip => vip.Name);
@@ -88,15 +88,15 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 
     public IStash Stash { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, NodeServices services, NodeTimings timings) =>
+    public static Props Props(ServiceSettings settings, VipServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new VipSupervisor(settings, services, timings));
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();
 
     protected override void PreStart()
     {
-        _handover = Context.Watch(Context.ActorOf(HandoverActor.Props(_settings, _services, _timings), "handover"));
-        if (_settings.Vips.Any(IsSpread) || _services.Spread.Vips.Count > 0)
+        _handover = Context.Watch(Context.ActorOf(HandoverActor.Props(_settings, _services.Moving, _timings), "handover"));
+        if (_settings.Vips.Any(IsSpread) || _services.Spreading.Book.Vips.Count > 0)
             _spread = Context.Watch(Context.ActorOf(SpreadActor.Props(_settings, _services.Spreading, _timings), "spread"));
         foreach (var vip in _settings.Vips)
         {

@@ -16,7 +16,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public void Without_a_plan_the_fallback_ranking_opens_the_machines()
     {
-        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services, Timings));
+        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
 
         var changed = Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
 
@@ -28,7 +28,7 @@ public sealed class VipSupervisorTests : ActorTest
     {
         Services.Memory.Last = PlanFor("v1", "h2", "h1", "h3");
 
-        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings));
+        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
 
         Assert.Equal(RankPriority.Fallback(1, 3), Expect<VipMessages.VipStateChanged>().Priority);
     }
@@ -39,7 +39,7 @@ public sealed class VipSupervisorTests : ActorTest
     public void Settled_member_goes_by_the_plan(string ranking, byte priority)
     {
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { FallbackAfter = Patience }));
+            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
 
         // Someone else owns it, as h1 is not first to come.
         Lan.Join("h9").Open(Samples.Vip("v1"), 254);
@@ -55,7 +55,7 @@ public sealed class VipSupervisorTests : ActorTest
     public async Task Beats_are_expected_of_every_member_and_of_nodes_outside(bool areOutside, int others)
     {
         Services.Outside.AreThere = areOutside;
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
 
         supervisor.Tell(Picture(3, PlanFor("v1", "h1")));
 
@@ -72,7 +72,7 @@ public sealed class VipSupervisorTests : ActorTest
         var plan = PlanFor("v1", "h2", "h1");
         var picture = Picture(4, plan with { Rankings = plan.Rankings.Add("v2", new VipRanking(["h4", "h1"], "test")) }).Owning("h2", "v1").Owning("h4", "v2")
             .With("h2", node => node with { Address = node.Address.WithHost(second) });
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", vips), Services, Timings));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", vips), Services.Vips, Timings));
         supervisor.Tell(picture);
         await UntilAsync(() => Engine.Others == 3);
 
@@ -93,7 +93,7 @@ public sealed class VipSupervisorTests : ActorTest
         var plan = PlanFor("v1", "h1", "h2");
         var picture = Picture(2, plan with { Rankings = plan.Rankings.Add("v2", plan.Rankings["v1"]) }).Owning("h1").Owning("h2", "v1", "v2").With(Verdict("h2", "up"));
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", [needy, other]), Services, Timings with { FallbackAfter = Patience, HandOverLimit = TimeSpan.FromMilliseconds(50) }));
+            Samples.Settings("h1", [needy, other]), Services.Vips, Timings with { FallbackAfter = Patience, HandOverLimit = TimeSpan.FromMilliseconds(50) }));
 
         supervisor.Tell(picture.With(Verdict("h1", "going-down")));
         await UntilAsync(() => Lan.Owners["v2"] == "h1");
@@ -113,7 +113,7 @@ public sealed class VipSupervisorTests : ActorTest
         // In the middle of a move within its own cluster.
         Lan.Join("h9").Open(Samples.Vip("v1"), 174);
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { FallbackAfter = Patience }));
+            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
 
         supervisor.Tell(Picture(2, PlanFor("v1", "h1", "h2")).Owning("h1"));
 
@@ -129,7 +129,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public void Remark_is_told_and_is_no_step()
     {
-        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings));
+        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
         Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
 
         Engine.Remark("v1", "10.0.0.101 is also claimed by 02:00:00:00:00:ee");
@@ -141,7 +141,7 @@ public sealed class VipSupervisorTests : ActorTest
     public void Unsettled_member_waits()
     {
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { FallbackAfter = Patience }));
+            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
         var plan = PlanFor("v1", "h1", "h2");
         var picture = Picture(2, plan);
         var newer = picture.Reports["h2"] with { Version = 2, Epoch = plan.Epoch + 1 };
@@ -155,7 +155,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public async Task Only_member_leaves_others_what_they_have_and_plans_its_own()
     {
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { FallbackAfter = Patience }));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
         // Cut off on the cluster's port alone, after it took over as second in rank.
         Lan.Join("h2").Open(Samples.Vip("v1"), RankPriority.Planned(1, 2));
 
@@ -172,7 +172,7 @@ public sealed class VipSupervisorTests : ActorTest
     public void Founder_that_others_are_about_to_join_waits_for_their_plan()
     {
         Services.Outside.AreComing = true;
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { FallbackAfter = Patience }));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
         Expect<VipMessages.VipsKnown>();
 
         supervisor.Tell(Picture(1, Plan.None));
@@ -184,7 +184,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public async Task Only_member_takes_a_vip_from_another_router_by_the_plan()
     {
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { FallbackAfter = Patience }));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
         Lan.Join("keepalived").Open(Samples.Vip("v1"), 150);
 
         supervisor.Tell(Picture(1, PlanFor("v1", "h1")).Owning("h1").Hearing("h1", "v1", "10.77.0.9"));
@@ -195,7 +195,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public async Task Master_that_is_no_longer_first_waits_to_be_relieved_by_the_first()
     {
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { HandOverLimit = Patience }));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { HandOverLimit = Patience }));
         supervisor.Tell(Picture(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: 254 });
         var second = Lan.Join("h3");
@@ -213,7 +213,7 @@ public sealed class VipSupervisorTests : ActorTest
     public async Task Unhealthy_owner_falls_back_to_its_rank_if_no_handover_happens()
     {
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", [Samples.Vip("v1") with { Requires = ["app"] }]), Services, Timings with { HandOverLimit = TimeSpan.FromMilliseconds(50) }));
+            Samples.Settings("h1", [Samples.Vip("v1") with { Requires = ["app"] }]), Services.Vips, Timings with { HandOverLimit = TimeSpan.FromMilliseconds(50) }));
         supervisor.Tell(Picture(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: 254 });
 
@@ -227,7 +227,7 @@ public sealed class VipSupervisorTests : ActorTest
     public async Task Owner_that_stays_cut_off_from_most_machines_lets_its_successor_win()
     {
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { CutOffAfter = TimeSpan.FromMilliseconds(20) }));
+            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { CutOffAfter = TimeSpan.FromMilliseconds(20) }));
         supervisor.Tell(Picture(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: OwnerPriority.Planned });
 
@@ -246,7 +246,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public void Release_closes_every_machine_and_a_later_plan_opens_none()
     {
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(3)), Services, Timings));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(3)), Services.Vips, Timings));
         for (var i = 0; i < 3; i++)
             Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
 
@@ -263,7 +263,7 @@ public sealed class VipSupervisorTests : ActorTest
     public void Actor_of_a_vip_that_fails_goes_on_where_it_was()
     {
         Engine.Failures = 2;
-        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings));
+        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
 
         Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
         Engine.Close("v1", "test");
@@ -274,7 +274,7 @@ public sealed class VipSupervisorTests : ActorTest
     public void What_the_node_owned_before_a_reload_is_known_and_released_like_the_rest()
     {
         Engine.Open(Samples.Vip("v1"), 254);
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services, Timings));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
         supervisor.Tell(new VipMessages.ReleaseVips("shutdown"));
 
         Assert.Equal("v1", Expect<VipMessages.VipStateChanged>().Vip);
@@ -286,7 +286,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public async Task Stopping_leaves_the_machines_as_they_are()
     {
-        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services, Timings));
+        Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
         Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
         Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
 

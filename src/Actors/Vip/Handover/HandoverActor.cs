@@ -18,7 +18,7 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
     private readonly string _self;
     private readonly IHandoverNetwork _network;
     private readonly PlannedMoves _moves;
-    private readonly NodeServices _services;
+    private readonly HandoverServices _services;
     private readonly NodeTimings _timings;
     private MovePerformer _performer = null!;
     private StopOffers _offers = null!;
@@ -29,7 +29,7 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
     private PeerLiveness _peers = PeerLiveness.Unknown;
     private IActorRef? _endAsker;
 
-    public HandoverActor(ServiceSettings settings, NodeServices services, NodeTimings timings)
+    public HandoverActor(ServiceSettings settings, HandoverServices services, NodeTimings timings)
     {
         (_self, _network, _moves, _services, _timings) = (settings.Node.Name, services.Handover, services.Moves, services, timings);
         _vips = settings.Vips.ToImmutableSortedDictionary(vip => vip.Name, vip => vip, StringComparer.Ordinal);
@@ -56,7 +56,7 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, NodeServices services, NodeTimings timings) =>
+    public static Props Props(ServiceSettings settings, HandoverServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new HandoverActor(settings, services, timings));
 
     protected override void PreStart()

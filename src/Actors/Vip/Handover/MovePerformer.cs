@@ -9,7 +9,7 @@ namespace HaActors.Actors.Vip.Handover;
 /// <summary>Performs the effects of planned moves: what other nodes are told, and what the system is asked for. The handover actor's own.</summary>
 /// <param name="happened">Takes what follows at once.</param>
 internal sealed class MovePerformer(
-    IUntypedActorContext context, ITimerScheduler timers, NodeServices services, NodeTimings timings, string self, Action<string, HandoverEvent> happened)
+    IUntypedActorContext context, ITimerScheduler timers, HandoverServices services, NodeTimings timings, string self, Action<string, HandoverEvent> happened)
 {
     // Beyond the owner's own limit, in case its word that it is done gets lost.
     private static readonly TimeSpan RouteReserve = TimeSpan.FromSeconds(10);

@@ -15,7 +15,7 @@ public sealed class HandoverActorTests : ActorTest
     [Fact]
     public void Awaited_owner_is_asked_as_soon_as_its_name_is_heard()
     {
-        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(2)), Services, Timings with { HandoverAskLimit = TimeSpan.FromMilliseconds(50) }));
+        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Moving, Timings with { HandoverAskLimit = TimeSpan.FromMilliseconds(50) }));
         var picture = Picture(2, Ranking("h1", "h2"));
         handover.Tell(picture);
 
@@ -31,7 +31,7 @@ public sealed class HandoverActorTests : ActorTest
     [Fact]
     public void Owner_outside_of_the_cluster_hears_when_packets_are_sent_to_it()
     {
-        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings));
+        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving, Timings));
 
         handover.Tell(new HandoverMessages.HandOverReady("v1", HandoverMessages.HandOverReady.Unasked, new KeeperRoute("h9", "10.77.0.19", "")));
 
@@ -42,7 +42,7 @@ public sealed class HandoverActorTests : ActorTest
     [Fact]
     public void Taker_that_lost_the_vip_at_once_is_not_asked_for_it()
     {
-        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { HandoverAskLimit = Patience * 4 }));
+        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving, Timings with { HandoverAskLimit = Patience * 4 }));
         var picture = Picture(3, Ranking("h1", "h2", "h3"));
         handover.Tell(picture);
         handover.Tell(new VipMessages.VipStateChanged("v1", VipState.Master, 254, default, "startup"));
@@ -65,7 +65,7 @@ public sealed class HandoverActorTests : ActorTest
     [InlineData(false)]
     public void Owner_goes_on_sending_to_a_stand_in_until_it_has_lost_the_vip(bool isLost)
     {
-        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(2)), Services, Timings with { HandoverAskLimit = Patience * 4 }));
+        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Moving, Timings with { HandoverAskLimit = Patience * 4 }));
         handover.Tell(Picture(2, Ranking("h1", "h2")).Owning("h1").Owning("h2", "v1"));
         handover.Tell(new HandoverMessages.PrepareToTake("v1", AwaitOwner: false));
         handover.Tell(new HandoverMessages.HandOverReady("v1", 1, new KeeperRoute("h2", "10.77.0.12", "")));
@@ -86,7 +86,7 @@ public sealed class HandoverActorTests : ActorTest
     public async Task Packets_go_to_a_former_owner_only_as_long_as_it_reports_that_it_keeps_connections()
     {
         // Its own word that it has none left went to nobody: this node was cut off then.
-        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(2)), Services, Timings));
+        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Moving, Timings));
         var picture = Picture(3, Ranking("h1", "h2", "h3"));
         handover.Tell(picture);
         handover.Tell(new HandoverMessages.HandOverReady("v1", HandoverMessages.HandOverReady.Unasked, new KeeperRoute("h2", "10.77.0.12", "")));
@@ -120,7 +120,7 @@ public sealed class HandoverActorTests : ActorTest
     [Fact]
     public async Task Node_that_had_the_vip_for_a_moment_only_is_not_the_last_that_is_asked()
     {
-        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { HandoverAskLimit = Patience * 4, HandoverAskInterval = Patience * 4 }));
+        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving, Timings with { HandoverAskLimit = Patience * 4, HandoverAskInterval = Patience * 4 }));
         handover.Tell(Picture(3, Ranking("h1", "h2", "h3")).Owning("h1").Owning("h2", "v1"));
         handover.Tell(new HandoverMessages.VipTaken("v1", "h3", null));
         handover.Tell(new HandoverMessages.PrepareToTake("v1", AwaitOwner: true));
@@ -135,7 +135,7 @@ public sealed class HandoverActorTests : ActorTest
     [Fact]
     public async Task Owner_that_the_reports_name_is_asked_in_place_of_one_that_has_nothing()
     {
-        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { HandoverAskLimit = Patience * 4, HandoverAskInterval = Patience * 4 }));
+        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving, Timings with { HandoverAskLimit = Patience * 4, HandoverAskInterval = Patience * 4 }));
         var picture = Picture(3, Ranking("h1", "h2", "h3")).Owning("h1");
         handover.Tell(picture.Owning("h3", "v1"));
         handover.Tell(new HandoverMessages.PrepareToTake("v1", AwaitOwner: true));
@@ -150,7 +150,7 @@ public sealed class HandoverActorTests : ActorTest
     [Fact]
     public void Node_that_is_stopping_declines_what_it_is_offered()
     {
-        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services, Timings with { HandoverAskLimit = Patience * 4 }));
+        var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving, Timings with { HandoverAskLimit = Patience * 4 }));
         var self = Akka.Cluster.Cluster.Get(System).SelfAddress;
         handover.Tell(Picture(1, Plan.None).With("h1", node => node with { Address = self }));
 

@@ -1,0 +1,18 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Vip.Handover;
+using HaActors.Actors.Vip.Spread;
+using HaActors.Net.Health;
+using HaActors.Net.Redundancy;
+
+namespace HaActors.Actors.Vip;
+
+/// <summary>What the VIP supervisor depends on, and what it passes to its handover and spread actors.</summary>
+public sealed record VipServices(
+    IRedundancyEngine Redundancy,
+    PlanMemory Memory,
+    OutsideNodes Outside,
+    VipPrograms VipPrograms,
+    NotifyQueues Notify,
+    TimeProvider Time,
+    HandoverServices Moving,
+    SpreadServices Spreading);
