@@ -12,11 +12,11 @@ internal static class HttpReader
     // They would be obeyed in silence by nobody in mode tcp.
     private static readonly string[] OfRequests =
         ["rules", "response-rules", "forwarded-for", "forwarded-proto", "forwarded", "compression", "monitor-uri", "monitor-fail", "error-files", "capture-request-headers", "capture-response-headers",
-        "rules-see-changes", "uri-matching", "timeout-http-request", "timeout-http-keep-alive"];
+        "rules-see-changes", "path-matching", "host-matching", "timeout-http-request", "timeout-http-keep-alive"];
 
     private static readonly Dictionary<string, bool> Protocols = new() { ["h1"] = false, ["h2"] = true };
 
-    private static readonly Dictionary<string, bool> UriMatchings = new() { ["normalized"] = true, ["raw"] = false };
+    private static readonly Dictionary<string, bool> Matchings = new() { ["normalized"] = true, ["raw"] = false };
 
     private static readonly Dictionary<string, HttpReuse> Reuses = new() { ["safe"] = HttpReuse.Safe, ["always"] = HttpReuse.Always };
 
@@ -42,7 +42,8 @@ internal static class HttpReader
             RequestTimeout = section.Duration("timeout-http-request", ShortestTimeout, LongestTimeout),
             KeepAliveTimeout = section.Duration("timeout-http-keep-alive", ShortestTimeout, LongestTimeout),
             RulesSeeChanges = section.Flag("rules-see-changes"),
-            NormalizesUri = section.Choice("uri-matching", UriMatchings),
+            NormalizesPath = section.Choice("path-matching", Matchings),
+            NormalizesHost = section.Choice("host-matching", Matchings),
             MonitorUri = MonitorUri(section),
             MonitorFail = section.Scalar("monitor-fail") is { Text.Length: > 0 } fail ? acls.Condition(fail.Text, fail) : null,
             RequestCaptures = CaptureReader.Read(section, "capture-request-headers"),

@@ -39,8 +39,11 @@ public sealed record HttpSettings : HttpRuleSettings
     /// <summary>Each rule sees what those before it have made of the message, as in HAProxy; otherwise all see it as it came.</summary>
     public bool RulesSeeChanges { get; init; }
 
-    /// <summary>Conditions, maps and limits match the normalized path and host. If false, they match the bytes sent, as in HAProxy.</summary>
-    public bool NormalizesUri { get; init; } = true;
+    /// <summary>Conditions, maps and limits match the normalized path. If false, they match the bytes sent, as in HAProxy.</summary>
+    public bool NormalizesPath { get; init; } = true;
+
+    /// <summary>The same for the host: its case, port and trailing dot do not matter.</summary>
+    public bool NormalizesHost { get; init; } = true;
 
     /// <summary>The path that the proxy itself answers, with 200 or 503 (HAProxy <c>monitor-uri</c>); empty: none.</summary>
     public string MonitorUri { get; init; } = "";

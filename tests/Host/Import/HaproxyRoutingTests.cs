@@ -48,4 +48,21 @@ public sealed class HaproxyRoutingTests
         Assert.Equal(name != "JSESSIONID", heard.Contains("Set-Cookie: JSESSIONID=of-the-application\r\n", StringComparison.Ordinal));
         Assert.Equal(name != "JSESSIONID", import.Remarks.Any(remark => remark.StartsWith($"haproxy.cfg:4: cookie JSESSIONID {mode}: the application's cookie is left as it is", StringComparison.Ordinal)));
     }
+
+    [Theory]
+    [InlineData("path_beg /admin", true)]
+    [InlineData("hdr(Host) admin.example", false)]
+    public void Paths_are_normalized_and_hosts_match_as_in_haproxy(string condition, bool normalizesHost)
+    {
+        var import = Importing.Of(haproxy: $$"""
+            listen in
+                mode http
+                bind *:80
+                http-request deny if { {{condition}} }
+                server s1 10.0.10.4:80
+            """);
+
+        var http = Assert.Single(import.Good().Frontends).Http!;
+        Assert.Equal((true, normalizesHost), (http.NormalizesPath, http.NormalizesHost));
+    }
 }

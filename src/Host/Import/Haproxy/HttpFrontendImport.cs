@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace HaActors.Host.Import.Haproxy;
 
 /// <summary>What a frontend of mode http has beside those of mode tcp: rules, a monitor, error pages, and what the log quotes.</summary>
-internal static class HttpFrontendImport
+internal static partial class HttpFrontendImport
 {
     /// <returns>The line for which it must not be open to everybody, and its backend; null: none.</returns>
     public static (Statement? Closed, string? Backend) Write(HoconBlock block, HaproxySection section, FrontendFacts facts, HaproxyFile file)
@@ -14,6 +16,10 @@ internal static class HttpFrontendImport
         new LimitImport(section, facts.Rates).Write(block);
         if (block.Has("rules") || block.Has("response-rules"))
             block.Set("rules-see-changes", "true");
+        // In HAProxy a host with a port is another host, so normalizing it could send ordinary requests to another backend. Paths stay
+        // normalized: that only closes bypasses, and it replaces normalize-uri.
+        if (file.Backends.Values.Prepend(section).Any(ReadsHost))
+            block.Set("host-matching", "raw");
         if (section.Last("monitor-uri") is { } monitor)
             block.Text("monitor-uri", monitor[1], monitor);
         if (rules.MonitorFail is { } fail && section.Last("monitor-uri") is not null)
@@ -26,6 +32,11 @@ internal static class HttpFrontendImport
         Captures(block, section, "response");
         return (rules.Closed, rules.Backend);
     }
+
+    private static bool ReadsHost(HaproxySection section) => section.Lines.SelectMany(line => line.Words).Any(HostSample().IsMatch);
+
+    [GeneratedRegex(@"\(host[,)]|(?:^|\[)base(?:_|,|\]|$)", RegexOptions.IgnoreCase)]
+    private static partial Regex HostSample();
 
     /// <summary><c>capture request header NAME len LENGTH</c>; here there are 8 at most.</summary>
     private static void Captures(HoconBlock block, HaproxySection section, string side)

@@ -35,8 +35,11 @@ internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) 
 
     public RequestMethod Method { get; private set; }
 
-    /// <summary>Whether rules match the normalized path and host, as <see cref="HttpSettings.NormalizesUri"/>.</summary>
-    public bool Normalizes { get; set; }
+    /// <summary>The frontend's <see cref="HttpSettings.NormalizesPath"/>.</summary>
+    public bool NormalizesPath { get; set; }
+
+    /// <summary>The frontend's <see cref="HttpSettings.NormalizesHost"/>.</summary>
+    public bool NormalizesHost { get; set; }
 
     /// <summary>Empty until a rule reads the path.</summary>
     public NormalizedTarget Normalized { get; } = new(maxLength);

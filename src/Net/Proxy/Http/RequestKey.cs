@@ -31,7 +31,7 @@ internal sealed class RequestKey
             return false;
         if (!_isWhole)
             value = HeaderItems.Last(value);
-        if (_isHost && head.Normalizes)
+        if (_isHost && head.NormalizesHost)
             value = head.NormalizeHost(value, out var nameLength)[..nameLength];
         return true;
     }

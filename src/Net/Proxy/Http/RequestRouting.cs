@@ -23,7 +23,7 @@ internal static class RequestRouting
         transaction.ClientGoesOn = head.KeepsAlive && !session.Client.IsStream;
         transaction.Account.Begin(http, head, bytes);
         transaction.Request.Begin(head, bytes);
-        head.Normalizes = http.Settings.NormalizesUri;
+        (head.NormalizesPath, head.NormalizesHost) = (http.Settings.NormalizesPath, http.Settings.NormalizesHost);
 
         if (http.MonitorUri.Length > 0 && IsMonitorRequest(new MessageView(bytes, head, head, 0, session, null), http.MonitorUri))
         {

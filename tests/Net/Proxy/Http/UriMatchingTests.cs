@@ -25,8 +25,8 @@ public sealed class UriMatchingTests : IDisposable
     [InlineData(HttpMatch.Begin, "/%7euser", "/~user")]
     public void Path_rule_matches_another_spelling_unless_matching_is_raw(HttpMatch match, string value, string target)
     {
-        Assert.True(IsDenied(Deny(Path(match, value)), target));
-        Assert.False(IsDenied(Deny(Path(match, value)) with { NormalizesUri = false }, target));
+        Assert.True(IsDenied(Deny(Path(match, value)) with { NormalizesHost = false }, target));
+        Assert.False(IsDenied(Deny(Path(match, value)) with { NormalizesPath = false }, target));
     }
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class UriMatchingTests : IDisposable
         var settings = Deny(new HttpCondition.Text(HttpSubject.Header, "Host", match, [value], false));
         Assert.Equal(isDenied, IsDenied(settings, "/", host));
         Assert.Equal(isDenied, IsDenied(settings, $"http://{host}/"));
-        Assert.False(IsDenied(settings with { NormalizesUri = false }, "/", host));
+        Assert.False(IsDenied(settings with { NormalizesHost = false }, "/", host));
     }
 
     [Fact]

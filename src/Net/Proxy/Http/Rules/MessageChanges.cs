@@ -108,7 +108,7 @@ internal sealed class MessageChanges(int size)
     /// <summary>Notes a variable.</summary>
     public void SetVariable(CompiledRule rule, scoped in MessageView message)
     {
-        if (message.Request is { Normalizes: true })
+        if (message.Request is { NormalizesPath: true } or { NormalizesHost: true })
             SetVariable(NormalizedVariables, rule, message, UriForm.Normalized);
         SetVariable(Variables, rule, message, UriForm.Forwarded);
     }

@@ -42,7 +42,7 @@ internal readonly ref struct MessageView(ReadOnlySpan<byte> bytes, MessageHead h
         get
         {
             var target = changes is { HasTarget: true } ? changes.Normalized : Request!.Normalized;
-            if (Request!.Normalizes)
+            if (Request!.NormalizesPath)
                 target.Load(RawPath, Query);
             return target;
         }

@@ -58,13 +58,13 @@ internal sealed class TextCondition : CompiledCondition
         var isPath = _subject == HttpSubject.Path;
         var sent = isPath ? message.RawPath : message.RawUrl;
         if (!target.Differs)
-            return _asWritten.Matches(sent) || (message.Request!.Normalizes && _normalized != _asWritten && _normalized.Matches(sent));
+            return _asWritten.Matches(sent) || (message.Request!.NormalizesPath && _normalized != _asWritten && _normalized.Matches(sent));
         return _normalized.Matches(isPath ? target.Path : target.Url) || ((!target.HasDotSegments || _detectsDotSegments) && _asWritten.Matches(sent));
     }
 
     private bool HoldsForHeader(in MessageView message)
     {
-        var hostOf = _isHost && message.Request is { Normalizes: true } ? message.Request : null;
+        var hostOf = _isHost && message.Request is { NormalizesHost: true } ? message.Request : null;
         for (var place = 0; message.Next(_name, ref place, out var value);)
         {
             // The whole value first: a User-Agent contains commas and is still one value.

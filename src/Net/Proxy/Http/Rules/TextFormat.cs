@@ -105,7 +105,7 @@ public sealed class TextFormat
                 writer.Add(text);
             else if (part == Part.Group)
                 writer.Add(pattern!.Group(matched, text[0]));
-            else if (message.Request is { Normalizes: true } && Array.Exists(converters, static converter => converter.IsMap))
+            else if (message.Request is not null && Array.Exists(converters, static converter => converter.IsMap))
                 WriteMapped(ref writer, message, part, text, converters);
             else
                 WriteSample(ref writer, message, part, text, converters, form);
@@ -138,9 +138,9 @@ public sealed class TextFormat
             WriteConnection(ref writer, part, message);
         else if (message.Request is not null)
             WriteRequest(ref writer, part, message, form);
-        if (form != UriForm.Forwarded && IsHost(part, name))
+        if (form != UriForm.Forwarded && IsHost(part, name) && message.Request is { NormalizesHost: true } request)
         {
-            var host = message.Request!.NormalizeHost(writer.From(start), out var nameLength);
+            var host = request.NormalizeHost(writer.From(start), out var nameLength);
             writer.Keep(start, 0, 0);
             writer.Add(form == UriForm.Normalized ? host[..nameLength] : host);
         }
