@@ -23,6 +23,7 @@ internal static class CheckNotes
         .. SessionLogs.Faults(settings),
         .. Certificates(settings, now),
         .. UnusedCertificates(settings.Services),
+        .. ExpiredRevocationLists.Notes(settings.Services, now),
     ];
 
     /// <summary>Said wherever a node has neither the cluster's key nor certificates.</summary>

@@ -28,7 +28,8 @@ public sealed class TicketKeyTests
         await cluster.StartAsync(3);
         TicketKey KeyOf(string node) => cluster[node].DataPlane.TicketKeys.Current;
         await TestCluster.UntilAsync(() => Has(cluster["h1"], KeyOf("h3")) && Has(cluster["h3"], KeyOf("h1")), "the exchange of keys");
-        await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new ClientMessages.AddBan(IPNetwork.Parse("192.0.2.1/32"), TimeSpan.FromHours(1), ""));
+        await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new ClientMessages.AddBan(
+            IPNetwork.Parse("192.0.2.1/32"), TimeSpan.FromHours(1), ""));
         await TestCluster.UntilAsync(
             async () => (await cluster["h1"].AskAsync<ClientMessages.BanTable>(ClientMessages.GetBans.Instance)).Rows.Length == 1,
             "a later entry from h2");

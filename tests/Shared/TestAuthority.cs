@@ -68,7 +68,8 @@ internal sealed class TestAuthority : IDisposable
         }
 
         var now = DateTimeOffset.UtcNow;
-        return Write("ca.crl", PemEncoding.WriteString("X509 CRL", list.Build(_own, 1, now.AddDays(1), HashAlgorithmName.SHA256, null, now.AddHours(-1))));
+        return Write("ca.crl", PemEncoding.WriteString(
+            "X509 CRL", list.Build(_own, 1, now.AddDays(1), HashAlgorithmName.SHA256, null, now.AddHours(-1))));
     }
 
     /// <summary>A certificate that vouches for itself, with its key; for the name and for 127.0.0.1.</summary>

@@ -73,7 +73,8 @@ public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
     private void Apply()
     {
         var now = Now;
-        var byPriority = _keys.Values.OrderByDescending(entry => entry.Key == _current || entry.Key == _next).ThenByDescending(entry => entry.ExpiresAt);
+        var byPriority = _keys.Values.OrderByDescending(entry => entry.Key == _current || entry.Key == _next)
+            .ThenByDescending(entry => entry.ExpiresAt);
         foreach (var entry in byPriority.Where((entry, rank) => entry.ExpiresAt <= now || rank >= MaxKeys).ToList())
             _keys.Remove(entry.Key.Id);
         ring.Replace(_current, _keys.Values.Select(entry => entry.Key));

@@ -8,6 +8,7 @@ namespace HaActors.Host.Config;
 internal static class ClientAuthReader
 {
     private const long MaxCrlFileSize = 64 * 1024 * 1024;
+    private const string MissingCaRule = "must be given here or in tls, unless client-verify = none";
 
     // HAProxy's words for `verify` of a bind.
     private static readonly Dictionary<string, Verify> Modes = new()
@@ -34,7 +35,9 @@ internal static class ClientAuthReader
         return Settings(verify, ca, crl);
     }
 
-    /// <summary>The entries of <c>client-auth</c>. Each takes the CAs and revocation lists that it omits from the <c>tls</c> block.</summary>
+    /// <summary>
+    /// The entries of <c>client-auth</c>. Each takes the CAs and revocation lists that it omits from the <c>tls</c> block.
+    /// </summary>
     public static ImmutableArray<NamedClientAuth> ReadNamed(Section tls)
     {
         var entries = ImmutableArray.CreateBuilder<NamedClientAuth>();
@@ -46,7 +49,7 @@ internal static class ClientAuthReader
             var verify = entry.Own("client-verify") is null ? Verify.Required : entry.Choice("client-verify", Modes);
             var (ca, crl) = Files(entry);
             if (ca is null && verify != Verify.None)
-                entry.Reading.Fail($"{entry.Path}.client-ca", null, "must be given here or in tls, unless client-verify = none", entry.Source);
+                entry.Reading.Fail($"{entry.Path}.client-ca", null, MissingCaRule, entry.Source);
             entries.Add(new NamedClientAuth(ServerNames(entry, seen), Settings(verify, ca, crl)));
             entry.RejectUnknown();
         }
@@ -72,7 +75,9 @@ internal static class ClientAuthReader
     public static bool IsServerName(string text) => Names.IsHostName(text.StartsWith("*.", StringComparison.Ordinal) ? text[2..] : text);
 
     private static long SizeOf(string file) =>
-        (File.ResolveLinkTarget(file, returnFinalTarget: true) as FileInfo ?? new FileInfo(file)) is { Exists: true } target ? target.Length : 0;
+        (File.ResolveLinkTarget(file, returnFinalTarget: true) as FileInfo ?? new FileInfo(file)) is { Exists: true } target
+            ? target.Length
+            : 0;
 
     private static ClientAuthSettings Settings(Verify verify, string? ca, string? crl) =>
         verify == Verify.None ? new(null, IsRequired: false) : new(ca, verify == Verify.Required, crl);

@@ -59,7 +59,8 @@ internal sealed class ConfigReading
     public void Fail(string path, string? value, string rule, string source) =>
         _errors.Add(value is null
             ? new ConfigError(path, null, rule, source)
-            : new ConfigError(path, Secrets.Shown(path, value), RuleSecrets.HideInMessage(path, value, rule + LikelyCause.OfValue(path, value)), source));
+            : new ConfigError(
+                path, Secrets.Shown(path, value), RuleSecrets.HideInMessage(path, value, rule + LikelyCause.OfValue(path, value)), source));
 
     public void Fail(ConfigValue value, string rule) =>
         Fail(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);

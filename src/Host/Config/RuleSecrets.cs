@@ -8,7 +8,9 @@ namespace HaActors.Host.Config;
 /// </summary>
 internal static partial class RuleSecrets
 {
-    /// <summary>The line with each possible credential replaced by <see cref="Secrets.Hidden"/>; other values are returned unchanged.</summary>
+    /// <summary>
+    /// The line with each possible credential replaced by <see cref="Secrets.Hidden"/>; other values are returned unchanged.
+    /// </summary>
     /// <param name="onlyKnownSecrets">Hides only values under a name that indicates a credential, such as Authorization.</param>
     public static string Hide(string path, string line, bool onlyKnownSecrets)
     {

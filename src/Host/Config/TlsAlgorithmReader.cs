@@ -35,7 +35,8 @@ internal static class TlsAlgorithmReader
         // The defaults need no check, so a node without TLS never loads OpenSSL.
         if (list.Length == 0 || ReferenceConf.Gives(section.Find(key)))
             return list;
-        var unknown = (from item in items from name in Split(item.Text) where !IsKnown(key, name) select (Item: item, Name: name)).ToArray();
+        var unknown = (from item in items from name in Split(item.Text) where !IsKnown(key, name) select (Item: item, Name: name))
+            .ToArray();
         foreach (var (item, name) in unknown)
             section.Reading.Fail(item, $"{name}: this machine's OpenSSL does not know it as {kind}");
         if (unknown.Length == 0 && !IsSupported(key, list))

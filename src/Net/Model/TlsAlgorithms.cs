@@ -1,6 +1,8 @@
 namespace HaActors.Net.Model;
 
-/// <summary>The algorithms that a TLS handshake may use: lists in OpenSSL's syntax, best first. An empty list is OpenSSL's default.</summary>
+/// <summary>
+/// The algorithms that a TLS handshake may use: lists in OpenSSL's syntax, best first. An empty list is OpenSSL's default.
+/// </summary>
 /// <param name="Ciphers">For TLS 1.2 (HAProxy <c>ciphers</c>).</param>
 /// <param name="CipherSuites">For TLS 1.3 (HAProxy <c>ciphersuites</c>).</param>
 /// <param name="Groups">For the key exchange (HAProxy <c>curves</c>).</param>

@@ -8,7 +8,9 @@ internal static unsafe partial class OpenSsl
     /// <summary>For AES-256-CBC and HMAC-SHA256, the algorithms of OpenSSL's own tickets.</summary>
     public const int TicketNameLength = 16, TicketSecretLength = 32, TicketIvLength = 16;
 
-    /// <summary>TLS 1.3 sends tickets that refer to the session cache even with <see cref="NoTickets"/>, unless their number is 0.</summary>
+    /// <summary>
+    /// TLS 1.3 sends tickets that refer to the session cache even with <see cref="NoTickets"/>, unless their number is 0.
+    /// </summary>
     public static void DisableTickets(nint context)
     {
         SetOptions(context, NoTickets);
@@ -22,11 +24,13 @@ internal static unsafe partial class OpenSsl
     public static void SetTicketKeyCallback(nint context, delegate* unmanaged<nint, byte*, byte*, nint, nint, int, int> callback)
     {
         _ = SSL_CTX_set_tlsext_ticket_key_evp_cb(context, (nint)callback);
-        _ = SSL_CTX_set_session_ticket_cb(context, 0, (nint)(delegate* unmanaged<nint, nint, nint, nuint, int, nint, int>)&OnTicketDecrypted, 0);
+        _ = SSL_CTX_set_session_ticket_cb(
+            context, 0, (nint)(delegate* unmanaged<nint, nint, nint, nuint, int, nint, int>)&OnTicketDecrypted, 0);
     }
 
     /// <summary>Prepares the contexts that the key callback receives. To encrypt, it also writes a random IV.</summary>
-    public static bool TryUseTicketKey(nint cipher, nint mac, ReadOnlySpan<byte> cipherKey, ReadOnlySpan<byte> macKey, byte* iv, bool encrypts)
+    public static bool TryUseTicketKey(
+        nint cipher, nint mac, ReadOnlySpan<byte> cipherKey, ReadOnlySpan<byte> macKey, byte* iv, bool encrypts)
     {
         const uint utf8String = 4;  // OSSL_PARAM_UTF8_STRING
         fixed (byte* name = "digest"u8, digest = "SHA256"u8, cipherStart = cipherKey, macStart = macKey)

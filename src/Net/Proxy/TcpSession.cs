@@ -38,7 +38,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
     private readonly Tunnel _tunnel;
     private Phase _phase;
 
-    // The policy of the name that chose the backend. It differs from the handshake's if the ClientHello was too late or too large to inspect.
+    // The policy of the name that chose the backend. It differs from the handshake's if the ClientHello was too late or too large to
+    // inspect.
     private ClientAuthPolicy? _routedPolicy;
     private long _deadline;     // of the phase, unless it is Passing
 

@@ -69,7 +69,8 @@ public sealed class TicketKeyTableTests
     public void Number_of_keys_is_bounded_and_own_keys_stay()
     {
         var own = _table.Export();
-        _table.Merge(Enumerable.Range(0, 2 * TicketKeyTable.MaxKeys).Select(_ => new SharedTicketKey(TicketKey.Generate().Export(), long.MaxValue)));
+        _table.Merge(
+            Enumerable.Range(0, 2 * TicketKeyTable.MaxKeys).Select(_ => new SharedTicketKey(TicketKey.Generate().Export(), long.MaxValue)));
         Assert.Equal(TicketKeyTable.MaxKeys, _ring.All.Count);
         Assert.Empty(own.Except(_table.Export()));
     }

@@ -104,7 +104,8 @@ public sealed class BindTlsReaderTests : IDisposable
     [InlineData("""tls.min-version = "1.1" """, "ha.frontends.www.tls.min-version", "must be one of: 1.2, 1.3")]
     [InlineData("""tls.alpn = [""]""", "ha.frontends.www.tls.alpn[0]", "must be 1-255 characters of ASCII")]
     [InlineData("tls.client-verify = perhaps", "ha.frontends.www.tls.client-verify", "must be one of: required, optional")]
-    [InlineData("tls.ciphers = \"AES128-SHA:ECDHE-TYPO\"", "ha.frontends.www.tls.ciphers", "ECDHE-TYPO: this machine's OpenSSL does not know")]
+    [InlineData(
+        "tls.ciphers = \"AES128-SHA:ECDHE-TYPO\"", "ha.frontends.www.tls.ciphers", "ECDHE-TYPO: this machine's OpenSSL does not know")]
     [InlineData("tls.ciphers = \"AES128-SHA:!AES\"", "ha.frontends.www.tls.ciphers", "OpenSSL rejects this list")]
     [InlineData("tls.ciphers = [TLS_AES_128_GCM_SHA256]", "ha.frontends.www.tls.ciphers[0]", "TLS_AES_128_GCM_SHA256: this machine's")]
     [InlineData("tls.ciphersuites = [TLS_AES_128_GCM_SHA256, TYPO]", "ha.frontends.www.tls.ciphersuites[1]", "TYPO: this machine's")]
@@ -138,7 +139,8 @@ public sealed class BindTlsReaderTests : IDisposable
             """).Tls!;
         Assert.Null(tls.DefaultClientAuth.CaFile);
         var entry = Assert.Single(tls.ClientAuthByName);
-        Assert.Equal(("admin.test *.admin.test", new ClientAuthSettings(_authority.CaFile, true, crl)), (string.Join(' ', entry.Names), entry.Auth));
+        Assert.Equal(
+            ("admin.test *.admin.test", new ClientAuthSettings(_authority.CaFile, true, crl)), (string.Join(' ', entry.Names), entry.Auth));
     }
 
     [Theory]
@@ -157,6 +159,21 @@ public sealed class BindTlsReaderTests : IDisposable
         var error = Reading.Bad(Text($$"""tls { certificates = ["{{_bundle}}"], {{keys}} }"""));
         Assert.Equal($"ha.frontends.www.tls.{path}", error.Path);
         Assert.StartsWith(rule, error.Rule);
+    }
+
+    [Fact]
+    public void Check_reports_an_expired_revocation_list_and_an_unused_certificate()
+    {
+        var second = _authority.Issue("www.test");
+        var unused = Bundle("unused", second.Certificate, second.Key);
+        var settings = Reading.Good(Text($$"""
+            tls { certificates = ["{{_bundle}}", "{{unused}}"], client-ca = "{{_authority.CaFile}}", client-crl = "{{_authority.Revoke()}}" }
+            """));
+        string NotesIn(int days) => string.Join('\n', CheckNotes.Of(settings, Reading.Machine, DateTime.UtcNow.AddDays(days)));
+
+        Assert.Contains($"{unused} is never used", NotesIn(0));
+        Assert.DoesNotContain("revocation list", NotesIn(0));
+        Assert.Contains("ca.crl expired on", NotesIn(2));
     }
 
     [Fact]

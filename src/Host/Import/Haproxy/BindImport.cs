@@ -107,7 +107,7 @@ internal sealed record BindImport(
             return null;
         if (!isTls)
             return bind with { Certificates = [], Alpn = [] };
-        bind = bind with { Certificates = [.. bind.Certificates.Select(certificate => certificate with { Auth = certificate.Auth.Over(auth) })] };
+        bind = bind with { Certificates = [.. bind.Certificates.Select(each => each with { Auth = each.Auth.Over(auth) })] };
         return CertificateListImport.AuthByName(bind.Certificates, line, remarks) is { } byName
             ? bind with { AuthByName = byName }
             : bind with { Closed = line };

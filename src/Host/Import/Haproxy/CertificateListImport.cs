@@ -11,7 +11,9 @@ internal sealed record ClientAuthImport(string? Verify = null, string? CaFile = 
 {
     /// <summary>What applies, given the options of the <c>bind</c> line. Without a certificate request all values are null.</summary>
     public ClientAuthImport Over(ClientAuthImport bind) =>
-        (Verify ?? bind.Verify) is not (null or "none") and var verify ? new(verify, CaFile ?? bind.CaFile, CrlFile ?? bind.CrlFile) : new();
+        (Verify ?? bind.Verify) is not (null or "none") and var verify
+            ? new(verify, CaFile ?? bind.CaFile, CrlFile ?? bind.CrlFile)
+            : new();
 }
 
 /// <summary>A <c>crt</c> of a <c>bind</c> line, or a line of its <c>crt-list</c>.</summary>
@@ -46,8 +48,9 @@ internal static partial class CertificateListImport
             var names = certificate.Filters.IsEmpty ? NamesIn(certificate.File) : certificate.Filters;
             if (certificate.Auth != fallback && (names.IsEmpty || !names.All(ClientAuthReader.IsServerName)))
             {
-                remarks.Add(line, $"bind … {certificate.File}: its client authentication is not imported, because its names cannot be read or "
-                    + "include a negative filter. The frontend listens on loopback only: list the names in tls.client-auth, then restore bind.");
+                remarks.Add(line, $"bind … {certificate.File}: its client authentication is not imported, because its names "
+                    + "cannot be read or include a negative filter. The frontend listens on loopback only: list the names in "
+                    + "tls.client-auth, then restore bind.");
                 return null;
             }
 

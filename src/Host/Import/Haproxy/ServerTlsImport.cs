@@ -11,7 +11,8 @@ internal static partial class ServerTlsImport
 {
     private static readonly string[] AlgorithmWords = ["ciphers", "ciphersuites", "curves"];
 
-    private static readonly string[] Words = ["verify", "ca-file", "sni", "verifyhost", "alpn", "crt", "ssl-min-ver", "crl-file", .. AlgorithmWords];
+    private static readonly string[] Words =
+        ["verify", "ca-file", "sni", "verifyhost", "alpn", "crt", "ssl-min-ver", "crl-file", .. AlgorithmWords];
 
     public static void Write(HoconBlock backend, ImmutableArray<ServerImport> servers, Remarks remarks)
     {

@@ -48,7 +48,8 @@ internal static class RequestRouting
             return;
         }
 
-        if (session.Frontend.Tls is { AuthenticatesByName: true } tls && !IsAuthenticatedForHost(tls, session.Client.ClientAuth, head, bytes))
+        if (session.Frontend.Tls is { AuthenticatesByName: true } tls
+            && !IsAuthenticatedForHost(tls, session.Client.ClientAuth, head, bytes))
         {
             // A browser that reused a connection for another name retries on a new one (RFC 9110 section 15.5.20).
             transaction.Fail(421, SessionOutcome.BadRequest);

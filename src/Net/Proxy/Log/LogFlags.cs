@@ -18,6 +18,8 @@ internal enum LogFlags
     /// <summary><c>+X</c>: addresses, ports, the timestamp and the process ID are hexadecimal.</summary>
     Hex = 8,
 
-    /// <summary>The format is a JSON object. <see cref="Escape"/> then leaves brackets alone, because <c>\]</c> is not valid JSON.</summary>
+    /// <summary>
+    /// The format is a JSON object. <see cref="Escape"/> then leaves brackets alone, because <c>\]</c> is not valid JSON.
+    /// </summary>
     Json = 16,
 }

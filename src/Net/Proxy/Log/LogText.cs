@@ -48,7 +48,8 @@ internal ref struct LogText(Span<byte> room)
     /// <summary>A number that <see cref="LogFlags.Hex"/> applies to.</summary>
     public void AddDecimalOrHex(long number)
     {
-        if (Utf8Formatter.TryFormat(number, _room[_length..], out var digits, (Flags & LogFlags.Hex) != 0 ? new StandardFormat('X', 4) : default))
+        var format = (Flags & LogFlags.Hex) != 0 ? new StandardFormat('X', 4) : default;
+        if (Utf8Formatter.TryFormat(number, _room[_length..], out var digits, format))
             _length += digits;
     }
 

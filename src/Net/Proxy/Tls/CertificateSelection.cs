@@ -11,14 +11,17 @@ public sealed class CertificateSelection
 {
     public CertificateSelection(ImmutableArray<TlsCertificate> certificates)
     {
-        var byName = certificates.SelectMany(certificate => certificate.Names, KeyValuePair.Create).ToLookup(pair => pair.Value, pair => pair.Key);
+        var byName = certificates.SelectMany(certificate => certificate.Names, KeyValuePair.Create)
+            .ToLookup(pair => pair.Value, pair => pair.Key);
         ByName = byName.ToDictionary(name => name.Key, name => OnePerAlgorithm(name.Concat(byName[WildcardOf(name.Key)])));
         var first = certificates[0];
         Default = OnePerAlgorithm(first.Names.Take(1).SelectMany(name => byName[name]).Prepend(first));
         Unused = [.. certificates.Except(ByName.Values.Append(Default).SelectMany(set => set))];
     }
 
-    /// <summary>For clients that send no name or an unknown one: the first certificate, and its counterparts with other algorithms.</summary>
+    /// <summary>
+    /// For clients that send no name or an unknown one: the first certificate, and its counterparts with other algorithms.
+    /// </summary>
     public ImmutableArray<TlsCertificate> Default { get; }
 
     /// <summary>By the names and wildcards in the certificates.</summary>
@@ -30,5 +33,6 @@ public sealed class CertificateSelection
     private static ImmutableArray<TlsCertificate> OnePerAlgorithm(IEnumerable<TlsCertificate> candidates) =>
         [.. candidates.DistinctBy(certificate => certificate.KeyAlgorithm)];
 
-    private static string WildcardOf(string name) => name.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? $"*{name[dot..]}" : name;
+    private static string WildcardOf(string name) =>
+        name.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? $"*{name[dot..]}" : name;
 }

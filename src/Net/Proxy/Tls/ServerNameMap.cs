@@ -2,7 +2,9 @@ using System.Text;
 
 namespace HaActors.Net.Proxy.Tls;
 
-/// <summary>Finds a value by TLS server name, ignoring case and trailing dots: an exact name first, then a wildcard. Lookups do not allocate.</summary>
+/// <summary>
+/// Finds a value by TLS server name, ignoring case and trailing dots: an exact name first, then a wildcard. Lookups do not allocate.
+/// </summary>
 /// <param name="wildcardsSpanLabels">If false, the <c>*</c> of <c>*.domain</c> stands for one label, as in certificates.</param>
 internal sealed class ServerNameMap<T>(bool wildcardsSpanLabels)
 {
@@ -14,7 +16,9 @@ internal sealed class ServerNameMap<T>(bool wildcardsSpanLabels)
 
     /// <summary>The first value for a name wins.</summary>
     public void Add(string name, T value) =>
-        _ = name.StartsWith("*.", StringComparison.Ordinal) ? _byDomain.TryAdd(name[2..].TrimEnd('.'), value) : _exact.TryAdd(name.TrimEnd('.'), value);
+        _ = name.StartsWith("*.", StringComparison.Ordinal)
+            ? _byDomain.TryAdd(name[2..].TrimEnd('.'), value)
+            : _exact.TryAdd(name.TrimEnd('.'), value);
 
     public bool TryFind(ReadOnlySpan<byte> serverName, out T value)
     {

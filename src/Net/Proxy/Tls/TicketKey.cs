@@ -30,7 +30,9 @@ public sealed class TicketKey
     public static TicketKey? Import(string? secret)
     {
         var bytes = new byte[Length];
-        return secret is not null && Convert.TryFromBase64String(secret, bytes, out var length) && length == Length ? new TicketKey(bytes) : null;
+        return secret is not null && Convert.TryFromBase64String(secret, bytes, out var length) && length == Length
+            ? new TicketKey(bytes)
+            : null;
     }
 
     /// <summary>The whole key, for another node.</summary>

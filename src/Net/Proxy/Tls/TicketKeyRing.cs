@@ -15,7 +15,8 @@ public sealed class TicketKeyRing
     /// <summary>All keys whose tickets are accepted, <see cref="Current"/> first.</summary>
     public IReadOnlyList<TicketKey> All => _keys;
 
-    public void Replace(TicketKey current, IEnumerable<TicketKey> accepted) => _keys = [.. accepted.Prepend(current).DistinctBy(key => key.Id)];
+    public void Replace(TicketKey current, IEnumerable<TicketKey> accepted) =>
+        _keys = [.. accepted.Prepend(current).DistinctBy(key => key.Id)];
 
     internal TicketKey? Find(ReadOnlySpan<byte> name)
     {

@@ -86,9 +86,11 @@ internal sealed unsafe class TlsTerminator
     public ClientAuthPolicy PolicyFor(ReadOnlySpan<byte> serverName) => _policies[PolicyIndex(serverName)];
 
     /// <summary>The policy of a connection that this object accepted; null before its ClientHello.</summary>
-    public ClientAuthPolicy? PolicyOf(nint connection) => OpenSsl.GetConnectionData(connection) is > 0 and var number ? _policies[number - 1] : null;
+    public ClientAuthPolicy? PolicyOf(nint connection) =>
+        OpenSsl.GetConnectionData(connection) is > 0 and var number ? _policies[number - 1] : null;
 
-    private int PolicyIndex(ReadOnlySpan<byte> serverName) => AuthenticatesByName && _policyByName.TryFind(serverName, out var index) ? index : 0;
+    private int PolicyIndex(ReadOnlySpan<byte> serverName) =>
+        AuthenticatesByName && _policyByName.TryFind(serverName, out var index) ? index : 0;
 
     private nint AddContext(string frontend, ImmutableArray<TlsCertificate> certificates, TlsBindSettings settings)
     {

@@ -132,7 +132,8 @@ public sealed class UriMatchingTests : IDisposable
     public void Limit_counts_all_spellings_together()
     {
         using var plane = new HttpPlane(new HttpSettings { Rules = [new(null, new HttpAction.Return(204, "", ""))] });
-        var limit = new LimitSettings("login", new(StickKey.Header, "Host"), LimitCount.Requests, 2, TimeSpan.FromHours(1), new LimitAction.Deny(429));
+        var limit = new LimitSettings(
+            "login", new(StickKey.Header, "Host"), LimitCount.Requests, 2, TimeSpan.FromHours(1), new LimitAction.Deny(429));
         plane.Plane.OpenFrontend(plane.Frontend with { Limits = [limit with { When = Path(HttpMatch.Exact, "/login") }] });
         foreach (var (target, host, status) in new[] { ("/login", "a", 204), ("//login", "A.", 204), ("/%6cogin", "a:80", 429) })
         {
@@ -172,7 +173,8 @@ public sealed class UriMatchingTests : IDisposable
     private HttpSettings WithMap(HttpAction action, HttpCondition? when = null)
     {
         File.WriteAllText(_map, "/ open\n/admin guarded\na.example name\na.example:8080 port\nb.example/admin both\n");
-        return new() { RulesSeeChanges = true, Rules = [new(null, new HttpAction.SetVariable("base", "%[host]%[path]")), new(when, action)] };
+        var setBase = new HttpAction.SetVariable("base", "%[host]%[path]");
+        return new() { RulesSeeChanges = true, Rules = [new(null, setBase), new(when, action)] };
     }
 
     private static bool IsDenied(HttpSettings settings, string target, string host = "a")

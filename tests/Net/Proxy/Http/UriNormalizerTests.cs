@@ -38,7 +38,9 @@ public sealed class UriNormalizerTests
         Assert.Equal((withPort, name), (Encoding.ASCII.GetString(buffer, 0, length), Encoding.ASCII.GetString(buffer, 0, nameLength)));
     }
 
-    /// <summary>The server may receive the result and normalize it again. It must not arrive at a path that the rules did not see.</summary>
+    /// <summary>
+    /// The server may receive the result and normalize it again. It must not arrive at a path that the rules did not see.
+    /// </summary>
     [Fact]
     public void Normalizing_twice_changes_nothing()
     {

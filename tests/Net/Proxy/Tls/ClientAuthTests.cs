@@ -72,7 +72,11 @@ public sealed class ClientAuthTests : IDisposable
                     options.ClientCertificates = [certificate];
                 })),
             };
-            using var client = new HttpClient(handler) { DefaultRequestVersion = HttpVersion.Version20, DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact };
+            using var client = new HttpClient(handler)
+            {
+                DefaultRequestVersion = HttpVersion.Version20,
+                DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            };
             using var response = await client.GetAsync("https://admin.test/");
             return response.StatusCode;
         }
@@ -134,7 +138,8 @@ public sealed class ClientAuthTests : IDisposable
             return site.Get($"-servername admin.test {certificate} -sess_out {Session}", "admin.test").Contains(Ok);
         });
         LoopbackPlane.Until(
-            () => Task.Delay(250).Wait(LoopbackPlane.Patience) && site.Get($"-servername admin.test -sess_in {Session}").Contains("certificate required"),
+            () => Task.Delay(250).Wait(LoopbackPlane.Patience)
+                && site.Get($"-servername admin.test -sess_in {Session}").Contains("certificate required"),
             "a full handshake");
     }
 
@@ -161,7 +166,8 @@ public sealed class ClientAuthTests : IDisposable
         using var plane = new LoopbackPlane(loops: 1, tls: tls);
         var listener = plane.Listen();
         plane.Use(listener);
-        plane.Plane.OpenFrontend(plane.Frontend with { ServerNames = [new("www.test", "public")], InspectTimeout = TimeSpan.FromMilliseconds(10) });
+        plane.Plane.OpenFrontend(
+            plane.Frontend with { ServerNames = [new("www.test", "public")], InspectTimeout = TimeSpan.FromMilliseconds(10) });
         using var client = new SslStream(new NetworkStream(plane.Connect(), ownsSocket: true), false, (_, _, _, _) => true);
         LoopbackPlane.Until(() => plane.Plane.Sessions(new(), 1) is [{ Age.TotalMilliseconds: > 200 }], "the end of the inspection");
 

@@ -31,7 +31,8 @@ public sealed class TlsOptionTests : IDisposable
     public void Configured_algorithms_apply_to_every_name()
     {
         var algorithms = new TlsAlgorithms("ECDHE-RSA-AES256-SHA", "TLS_CHACHA20_POLY1305_SHA256", "P-384");
-        using var site = new TlsTestSite(Settings(_authority.ForBind("a.test"), Rsa(_authority, "b.test")) with { Algorithms = algorithms });
+        using var site = new TlsTestSite(
+            Settings(_authority.ForBind("a.test"), Rsa(_authority, "b.test")) with { Algorithms = algorithms });
         var modern = site.Get("-servername b.test");
         Assert.Contains("Cipher is TLS_CHACHA20_POLY1305_SHA256", modern);
         Assert.Contains("secp384r1", modern);
@@ -56,7 +57,8 @@ public sealed class TlsOptionTests : IDisposable
     public void Wildcard_supplies_a_missing_key_type_and_a_shadowed_certificate_is_unused()
     {
         TlsCertificate Of(string file, string name, string algorithm) => new(file, file, [name], file) { KeyAlgorithm = algorithm };
-        var selection = new CertificateSelection([Of("1", "*.test", "rsa"), Of("2", "*.test", "ec"), Of("3", "a.test", "ec"), Of("4", "a.test", "ec")]);
+        var selection = new CertificateSelection(
+            [Of("1", "*.test", "rsa"), Of("2", "*.test", "ec"), Of("3", "a.test", "ec"), Of("4", "a.test", "ec")]);
         Assert.Equal(["3", "1"], selection.ByName["a.test"].Select(certificate => certificate.ChainFile));
         Assert.Equal("4", Assert.Single(selection.Unused).ChainFile);
     }

@@ -38,7 +38,8 @@ internal sealed class TextCondition : CompiledCondition
         }
 
         var dots = test.Match == HttpMatch.Regex ? DotsInRegex : DotsInLiteral;
-        _detectsDotSegments = isTarget && test.Values.Any(value => dots.Any(each => value.Contains(each, StringComparison.OrdinalIgnoreCase)));
+        _detectsDotSegments = isTarget
+            && test.Values.Any(value => dots.Any(each => value.Contains(each, StringComparison.OrdinalIgnoreCase)));
     }
 
     public override bool Holds(in MessageView message) => _subject switch
@@ -59,7 +60,8 @@ internal sealed class TextCondition : CompiledCondition
         var sent = isPath ? message.RawPath : message.RawUrl;
         if (!target.Differs)
             return _asWritten.Matches(sent) || (message.Request!.NormalizesPath && _normalized != _asWritten && _normalized.Matches(sent));
-        return _normalized.Matches(isPath ? target.Path : target.Url) || ((!target.HasDotSegments || _detectsDotSegments) && _asWritten.Matches(sent));
+        return _normalized.Matches(isPath ? target.Path : target.Url)
+            || ((!target.HasDotSegments || _detectsDotSegments) && _asWritten.Matches(sent));
     }
 
     private bool HoldsForHeader(in MessageView message)

@@ -112,8 +112,11 @@ public sealed class TextFormat
         }
     }
 
-    /// <summary>Looks up the normalized path or host. A host is tried with its port first; the last resort is the text as it was sent.</summary>
-    private static void WriteMapped(scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters)
+    /// <summary>
+    /// Looks up the normalized path or host. A host is tried with its port first; the last resort is the text as it was sent.
+    /// </summary>
+    private static void WriteMapped(
+        scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters)
     {
         var start = writer.Length;
         if (IsHost(part, name) && WriteSample(ref writer, message, part, name, converters, UriForm.NormalizedWithPort))
@@ -196,8 +199,10 @@ public sealed class TextFormat
             WriteHeader(ref writer, message, "host"u8, isWhole: true);
         if (part is Part.Path or Part.Uri)
             writer.Add(form == UriForm.Forwarded ? message.Path : message.NormalizedPath);
-        if (part is Part.Query or Part.Uri)
-            writer.Add(form != UriForm.Forwarded && message.Normalized is { Differs: true } target ? target.Url[target.Path.Length..] : message.Query);
+        if (part is not (Part.Query or Part.Uri))
+            return;
+        var normalized = form == UriForm.Forwarded ? null : message.Normalized;
+        writer.Add(normalized is { Differs: true } ? normalized.Url[normalized.Path.Length..] : message.Query);
     }
 
     private static (Part, byte[], TextConverter[])? Place(string text)

@@ -64,7 +64,8 @@ internal sealed class TextMatcher
         }
     }
 
-    private bool Same(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value) => _ignoreCase ? SameLetters(text, value) : text.SequenceEqual(value);
+    private bool Same(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value) =>
+        _ignoreCase ? SameLetters(text, value) : text.SequenceEqual(value);
 
     // Letters of ASCII only; Ascii.EqualsIgnoreCase is false for anything beyond it.
     private static bool SameLetters(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value)

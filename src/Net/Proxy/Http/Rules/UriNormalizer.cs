@@ -14,7 +14,8 @@ internal static class UriNormalizer
 
     // Everything that a path can contain literally. Decoding "%" or "?" would change the meaning of the rest.
     private static readonly SearchValues<byte> LiteralInPath =
-        SearchValues.Create([.. Enumerable.Range('!', '~' - ' ').Where(code => code is not ('%' or '?' or '#')).Select(code => (byte)code)]);
+        SearchValues.Create(
+            [.. Enumerable.Range('!', '~' - ' ').Where(code => code is not ('%' or '?' or '#')).Select(code => (byte)code)]);
 
     /// <summary>False if the path and query are certainly normalized already, as those of most requests are.</summary>
     public static bool MayChange(ReadOnlySpan<byte> path, ReadOnlySpan<byte> query) =>
@@ -92,7 +93,8 @@ internal static class UriNormalizer
         var length = 0;
         for (var i = 0; i < text.Length; i++)
         {
-            if (text[i..] is not [(byte)'%', var high, var low, ..] || !char.IsAsciiHexDigit((char)high) || !char.IsAsciiHexDigit((char)low))
+            if (text[i..] is not [(byte)'%', var high, var low, ..] || !char.IsAsciiHexDigit((char)high)
+                || !char.IsAsciiHexDigit((char)low))
             {
                 destination[length++] = text[i];
                 continue;
