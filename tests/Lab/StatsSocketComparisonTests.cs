@@ -15,8 +15,9 @@ public sealed class StatsSocketComparisonTests
     [
         "show cli level\nshow backend", "user\nshow cli level", "show cli level\nquit\nshow cli level", "show\tcli level ; show backend",
         "prompt;show cli level;show backend\nprompt", @"get weight app/s\1", "get weight #2/#2",
-        "set weight app/s1 70\nset weight app/s3 7", "get weight app/s1", "set weight app/s1 50%", "set weight app/s1 0", "set weight app/s1 100%",
-        "set server app/s1 state drain", "disable server app/s1", "set server app/s1 state ready", "enable server app/s2", "disable server app/s2",
+        "set weight app/s1 70\nset weight app/s3 7", "get weight app/s1", "set weight app/s1 50%", "set weight app/s1 0",
+        "set weight app/s1 100%", "set server app/s1 state drain", "disable server app/s1", "set server app/s1 state ready",
+        "enable server app/s2", "disable server app/s2",
     ];
 
     private static string Ours => Path.Combine(LabNetwork.StateFolder, "ours.sock");
@@ -87,7 +88,8 @@ public sealed class StatsSocketComparisonTests
     /// <summary>Admin state and both weights of each server, then weights and server counts from the statistics.</summary>
     private static string StateOf(string socket)
     {
-        var servers = Send(socket, "show servers state").Split('\n').Select(line => line.Split(' ')).Where(fields => fields is [_, "app", ..]);
+        var servers = Send(socket, "show servers state").Split('\n').Select(line => line.Split(' '))
+            .Where(fields => fields is [_, "app", ..]);
         var statistics = Send(socket, "show stat").Split('\n').Select(line => line.Split(',')).ToList();
         var columns = new[] { "svname", "weight", "uweight", "act", "bck" }.Select(name => Array.IndexOf(statistics[0], name)).ToList();
         return string.Join('\n', servers.Select(fields => $"{fields[3]} {string.Join(' ', fields[6..9])}").Concat(

@@ -30,7 +30,8 @@ internal sealed class AccessControl(PbmSettings settings)
 
     /// <summary>True for root, the node's own account and members of the configured group.</summary>
     public bool IsPrivileged(Caller caller) =>
-        caller.User is { } user && (user == 0 || user == OwnUser || (GroupId(settings.Group) is { } group && caller.Groups.Contains(group)));
+        caller.User is { } user
+        && (user == 0 || user == OwnUser || (GroupId(settings.Group) is { } group && caller.Groups.Contains(group)));
 
     /// <summary>Not cached, because the group may be created while the node runs.</summary>
     private static uint? GroupId(string name)
@@ -38,7 +39,8 @@ internal sealed class AccessControl(PbmSettings settings)
         if (name.Length == 0 || !File.Exists("/etc/group"))
             return null;
         // group(5): name:password:id:members
-        var entry = File.ReadLines("/etc/group").Select(line => line.Split(':')).FirstOrDefault(fields => fields.Length > 2 && fields[0] == name);
+        var entry = File.ReadLines("/etc/group").Select(line => line.Split(':'))
+            .FirstOrDefault(fields => fields.Length > 2 && fields[0] == name);
         return entry != null && uint.TryParse(entry[2], CultureInfo.InvariantCulture, out var id) ? id : null;
     }
 }

@@ -110,7 +110,8 @@ internal static class Palettes
             ],
             run => run.Console.EventsAsync(run["last"], run["about"], run["follow"], run.Output, run.Progress, run.Disconnected)),
 
-        Show("counters", PbmLevel.User, "Shows what this node has counted since it started: adverts, and what it dropped or refused and why."),
+        Show("counters", PbmLevel.User,
+            "Shows what this node has counted since it started: adverts, and what it dropped or refused and why."),
         Show("track", PbmLevel.User, "Shows what this node's VIPs depend on beside their interface."),
         Show("certificate", PbmLevel.User, "Shows when the certificates end that this node shows to others."),
         Show("limit", PbmLevel.User, "Shows what clients of this node's frontends may do, and how often they did more."),

@@ -25,7 +25,7 @@ internal sealed class PbmServer : IDisposable
     {
         Access = new AccessControl(settings);
         Commands = commands;
-        Help = [.. commands.GroupBy(command => command.Palette, (name, group) => new PaletteHelp(name, [.. group.Select(c => c.ToHelp())]))];
+        Help = [.. commands.GroupBy(c => c.Palette, (name, group) => new PaletteHelp(name, [.. group.Select(c => c.ToHelp())]))];
         try
         {
             if (settings.Endpoint is { } endpoint)

@@ -33,7 +33,7 @@ internal sealed class PaletteActor : CommandHandlerActor
         if (command.Level > _level)
         {
             var needed = command.Level.ToString().ToLowerInvariant();
-            client.Tell(new ErroredCommandResponse($"{command} is not allowed on this port. It needs ha.admin.petabridge.level = {needed}."));
+            client.Tell(new ErroredCommandResponse($"{command} on this port needs ha.admin.petabridge.level = {needed}."));
             return;
         }
 

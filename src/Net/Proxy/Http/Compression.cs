@@ -44,27 +44,33 @@ internal sealed class Compression
         return wanted;
     }
 
-    /// <summary>Whether an answer may be compressed.</summary>
-    public bool Takes(ResponseHead head, ReadOnlySpan<byte> bytes)
+    /// <summary>Whether a response may be compressed, judged by its head as the response rules have left it.</summary>
+    /// <param name="added">The header lines that rules have added.</param>
+    public bool Takes(ResponseHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> added)
     {
         if (head.Status is < 200 or > 203 || head.IsHttp10 || head.IsCoded || head.Body is not (BodyKind.Length or BodyKind.Chunked))
             return false;
         var (hasType, tags) = (false, 0);
         foreach (ref readonly var field in head.Fields)
         {
-            var value = head.Value(bytes, field);
-            if (MessageHead.IsNamed(bytes, field, "content-encoding"u8))
-                return false;
-            if (MessageHead.IsNamed(bytes, field, "cache-control"u8) && Contains(value, "no-transform"u8))
-                return false;
-            // It becomes a weak one, which only a tag in quotes can.
-            if (MessageHead.IsNamed(bytes, field, "etag"u8) && (++tags > 1 || !(value is [(byte)'"', .., (byte)'"'] || value.StartsWith("W/\""u8))))
-                return false;
-            if (!MessageHead.IsNamed(bytes, field, "content-type"u8))
+            if (field.Removed)
                 continue;
-            hasType = true;
-            // gRPC compresses per message. Its clients send Accept-Encoding, but do not decode a Content-Encoding.
-            if (Begins(value, "multipart"u8) || Begins(value, "application/grpc"u8) || !IsOfTypes(value))
+            var value = head.Value(bytes, field);
+            // It becomes a weak one, which only a tag in quotes can.
+            if (MessageHead.IsNamed(bytes, field, "etag"u8) && (++tags > 1 || !(value is [(byte)'"', .., (byte)'"'] || IsWeak(value))))
+                return false;
+            if (!Allows(bytes.Slice(field.Start, field.NameLength), value, ref hasType))
+                return false;
+        }
+
+        foreach (var range in added.Split("\r\n"u8))
+        {
+            var line = added[range];
+            if (line.IndexOf((byte)':') is not (> 0 and var colon))
+                continue;
+            var value = HeadSyntax.Trim(line[(colon + 1)..]);
+            // A rule's ETag is sent as written, and a strong one must not label two encodings.
+            if ((Ascii.EqualsIgnoreCase(line[..colon], "etag"u8) && !IsWeak(value)) || !Allows(line[..colon], value, ref hasType))
                 return false;
         }
 
@@ -78,7 +84,7 @@ internal sealed class Compression
         head.Drop(FieldName.TransferEncoding);
         foreach (ref var field in head.Fields)
         {
-            if (!MessageHead.IsNamed(bytes, field, "etag"u8) || head.Value(bytes, field)[0] != '"')
+            if (field.Removed || !MessageHead.IsNamed(bytes, field, "etag"u8) || head.Value(bytes, field)[0] != '"')
                 continue;
             field.Dropped = true;
             writer.Add("ETag: W/"u8);
@@ -88,6 +94,20 @@ internal sealed class Compression
 
         writer.Add("Transfer-Encoding: chunked\r\nVary: Accept-Encoding\r\n"u8);
         writer.AddField("Content-Encoding"u8, NameOf(coding));
+    }
+
+    private static bool IsWeak(ReadOnlySpan<byte> tag) => tag.StartsWith("W/\""u8);
+
+    /// <summary>Returns false if this header rules out compression.</summary>
+    private bool Allows(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ref bool hasType)
+    {
+        if (Ascii.EqualsIgnoreCase(name, "cache-control"u8))
+            return !Contains(value, "no-transform"u8);
+        if (!Ascii.EqualsIgnoreCase(name, "content-type"u8))
+            return !Ascii.EqualsIgnoreCase(name, "content-encoding"u8);
+        hasType = true;
+        // gRPC compresses per message. Its clients send Accept-Encoding, but do not decode a Content-Encoding.
+        return !Begins(value, "multipart"u8) && !Begins(value, "application/grpc"u8) && IsOfTypes(value);
     }
 
     private bool IsOfTypes(ReadOnlySpan<byte> value)

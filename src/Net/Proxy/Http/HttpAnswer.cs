@@ -162,7 +162,8 @@ internal sealed unsafe class HttpAnswer(Session session)
         if (transaction.Request.IsHttp10)
             return AnswerState.Begun;
         var writer = new HeadWriter(Loop.Memory.HeadRoom);
-        if (!Write(ref writer, transaction, head, bytes) || writer.Length > Loop.Memory.BufferSize)
+        var changes = ApplyRules(transaction, head, bytes);
+        if (!Write(ref writer, transaction, head, bytes, changes, ContentCoding.None) || writer.Length > Loop.Memory.BufferSize)
             return AnswerState.Bad;
         Body.Begin(BodyKind.None, 0, transaction.Server!, session.Client);
         fixed (byte* written = writer.Written)
@@ -193,9 +194,10 @@ internal sealed unsafe class HttpAnswer(Session session)
             head.Drop(FieldName.Upgrade);
 
         var compression = request.Coding == ContentCoding.None ? null : server.Server.Backend.Http?.Compression ?? transaction.Http.Compression;
-        var coding = compression?.Takes(head, bytes) == true ? request.Coding : ContentCoding.None;
+        var changes = ApplyRules(transaction, head, bytes);
+        var coding = compression?.Takes(head, bytes, changes is null ? default : changes.Headers.All) == true ? request.Coding : ContentCoding.None;
         var writer = new HeadWriter(Loop.Memory.HeadRoom);
-        var isWritten = Write(ref writer, transaction, head, bytes, coding);
+        var isWritten = Write(ref writer, transaction, head, bytes, changes, coding);
         var upgrades = head.Status == 101;
         Body.Begin(upgrades ? BodyKind.UntilClose : head.Body, head.ContentLength, server, session.Client, decodes || coding != ContentCoding.None);
         Body.IsLast = !transaction.ClientGoesOn && request.Body.IsOver;
@@ -220,13 +222,21 @@ internal sealed unsafe class HttpAnswer(Session session)
         return upgrades ? AnswerState.Upgraded : AnswerState.Begun;
     }
 
-    /// <returns>False: there is not enough room for what the server or the rules say.</returns>
-    private bool Write(scoped ref HeadWriter writer, HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes, ContentCoding coding = ContentCoding.None)
+    /// <summary>Runs the response rules. Returns null if there are none.</summary>
+    private MessageChanges? ApplyRules(HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         MessageChanges? changes = null;
         if (transaction.Server!.Server.Backend.Http is { } backend)
             Apply(backend.ResponseRules, ref changes, transaction.Request, head, bytes);
         Apply(transaction.Http.ResponseRules, ref changes, transaction.Request, head, bytes);
+        return changes;
+    }
+
+    /// <returns>False: there is not enough room for what the server or the rules say.</returns>
+    private bool Write(
+        scoped ref HeadWriter writer, HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes, MessageChanges? changes,
+        ContentCoding coding)
+    {
         var cookie = head.IsInterim ? null : transaction.Server!.Server.Backend.Cookie;
         cookie?.DropFromAnswer(bytes, head);
         writer.Add("HTTP/1.1"u8);

@@ -344,6 +344,9 @@ internal class HttpSession : Session
             case TransactionState.Over when _transaction.ClientGoesOn:
                 _phase = Phase.Idle;
                 _deadline = Loop.Now + _transaction.Http.KeepAliveTimeout;
+                // The frontend was closed during the response, after its head had promised keep-alive.
+                if (Frontend.IsClosed)
+                    _deadline = Math.Min(_deadline, Loop.Now + LastChanceMilliseconds);
                 return true;
             case TransactionState.Over when _transaction.IsClientUnheard:
                 _transaction.DropBuffers();

@@ -112,6 +112,27 @@ public sealed class CompressionTests
         Assert.Equal("ok", Unpacked(Unchunked(response.Split("\r\n\r\n", 2)[1]), coding));
     }
 
+    [Theory]
+    [InlineData("Cache-Control", "no-transform", false)]
+    [InlineData("Content-Encoding", "zstd", false)]
+    [InlineData("Content-Type", "image/png", false)]
+    [InlineData("Content-Type", "text/html", true)]
+    [InlineData("ETag", "\"b\"", false)]
+    [InlineData("ETag", "W/\"b\"", true)]
+    [InlineData("ETag", null, true)]
+    public void Compression_follows_the_response_rules(string header, string? value, bool isCompressed)
+    {
+        HttpAction action = value is null ? new HttpAction.DeleteHeader(header) : new HttpAction.SetHeader(header, value);
+        using var plane = new HttpPlane(Both with { ResponseRules = [new HttpRule(null, action)] });
+        var (client, server) = Ask(plane, "gzip");
+
+        server.Say("HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nETag: \"a\"\r\nContent-Length: 2\r\n\r\nok");
+
+        var head = client.HearsAll().Split("\r\n\r\n")[0].Split("\r\n");
+        Assert.Equal(isCompressed, head.Contains("Content-Encoding: gzip"));
+        Assert.Equal(value is null ? [] : [$"{header}: {value}"], head.Where(line => line.StartsWith(header, StringComparison.Ordinal)));
+    }
+
     private static unsafe int Compress(SharedCompressors compressors, string coding, StringBuilder text, string part, byte[] into, bool isLast)
     {
         var (bytes, isFirst) = (Encoding.ASCII.GetBytes(part), text.Length == 0);

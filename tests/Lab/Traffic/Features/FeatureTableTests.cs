@@ -1,0 +1,172 @@
+using System.Net;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Lab.Tests.Traffic.Features;
+
+/// <summary>Every protocol, to servers of both HTTP versions, against every feature that touches a request.</summary>
+public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<FeatureServers>
+{
+    private const int TimeoutMilliseconds = 60_000;
+
+    /// <summary>The client's protocol, and whether the servers speak HTTP/2, which gRPC requires.</summary>
+    public static IEnumerable<object[]> Rows =>
+        from protocol in Enum.GetValues<Protocol>()
+        from isServerHttp2 in new[] { false, true }
+        where isServerHttp2 || protocol != Protocol.Grpc
+        select new object[] { protocol, isServerHttp2 };
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Compression_applies_to_bodies_only_and_delays_no_message(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load("compression.algo = [gzip, br]");
+        using var client = proxy.Client(protocol);
+        var hasBody = protocol is not (Protocol.Grpc or Protocol.WebSocket or Protocol.WebSocketOverHttp2);
+        foreach (var coding in new[] { "gzip", "br" })
+        {
+            client.Headers["Accept-Encoding"] = coding;
+            using var one = await client.OpenAsync();
+            using var other = await client.OpenAsync();
+            Assert.Equal(hasBody ? coding : "", client["Content-Encoding"]);
+            foreach (var length in new[] { 10, 100_000, 10 })
+                await Task.WhenAll(one.PassAsync(new string('a', length)), other.PassAsync(new string('b', length)));
+            await Task.WhenAll(one.FinishAsync(), other.FinishAsync());
+        }
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Rules_change_both_heads_and_deny_only_their_request(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load("""
+            acls { bad = "hdr(X-Bad)", get = "method GET POST" }
+            rules = ["deny 403 if bad", "deny 405 if not get", "set-header X-Added %[src]"]
+            response-rules = ["set-header X-Rule applied", "del-header X-Server"]
+            """);
+        using var client = proxy.Client(protocol);
+        using var open = await client.OpenAsync();
+        Assert.Equal(("127.0.0.1", "applied", ""), (client["X-Seen-Added"], client["X-Rule"], client["X-Server"]));
+
+        client.Headers["X-Bad"] = "1";
+        await client.AssertRefusedAsync(HttpStatusCode.Forbidden);
+        await AssertUndisturbedAsync(open);
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Cookie_binds_the_client_also_while_its_server_drains(Protocol protocol, bool isServerHttp2)
+    {
+        const string Cookie = "cookie { name = SRV, indirect = true }";
+        using var proxy = Proxy(isServerHttp2).Load(backend: Cookie);
+        using var client = proxy.Client(protocol);
+        using var open = await client.OpenAsync();
+        var server = client["X-Server"];
+        client.Headers["Cookie"] = $"a=1; {client["Set-Cookie"].Split(';')[0]}";
+
+        proxy.Load(backend: $"{Cookie}, servers.{server}.weight = 0");
+        await client.CallAsync();
+        Assert.Equal((server, "a=1"), (client["X-Server"], client["X-Seen-Cookie"]));
+        client.Headers.Clear();
+        await client.CallAsync();
+        Assert.NotEqual(server, client["X-Server"]);
+        await AssertUndisturbedAsync(open);
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Retry_takes_the_whole_request_to_another_server(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load(
+            backend: $"balance = first, servers {{ s1 {{ address = \"{TestPorts.NextEndpoint()}\", maxconn = 9 }}, s2.maxconn = 9 }}");
+        using var client = proxy.Client(protocol);
+        await Task.WhenAll(client.CallAsync(), client.CallAsync(), client.CallAsync());
+        Assert.Equal("s2", client["X-Server"]);
+        Assert.Equal(3, proxy.Plane.Read().Servers.Sum(server => server.Redispatches));
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Request_limit_counts_each_call_once_and_spares_open_ones(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load("""limits.calls { over = "src http-req-rate 2/1h", then = "deny 429" }""");
+        using var client = proxy.Client(protocol);
+        using var open = await client.OpenAsync();
+        await open.PassAsync("no request");
+        await client.CallAsync();
+        await client.AssertRefusedAsync(HttpStatusCode.TooManyRequests);
+        Assert.NotEqual("", client["Retry-After"]);
+        await AssertUndisturbedAsync(open);
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Byte_limit_counts_what_a_call_received(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load("""limits.bytes { over = "src bytes-out-rate 150000/1h", then = "deny 429" }""");
+        using var client = proxy.Client(protocol);
+        await client.CallAsync();
+        using (var call = await client.OpenAsync())
+        {
+            await call.PassAsync(new string('a', 200_000));
+            await call.FinishAsync();
+        }
+
+        await proxy.UntilAsync(counters => counters.Servers.All(server => server.Sessions == 0));
+        await client.AssertRefusedAsync(HttpStatusCode.TooManyRequests);
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Open_call_holds_a_server_slot_and_passes_it_to_the_queue(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load(backend: "timeout-queue = 1m, servers { s1.maxconn = 1, s2.weight = 0 }");
+        using var client = proxy.Client(protocol);
+        var open = await client.OpenAsync();
+        var queued = client.CallAsync();
+        await proxy.UntilAsync(counters => counters.Backends.Single().Waiting == 1);
+        using (open)
+            await AssertUndisturbedAsync(open);
+        await queued;
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Reload_applies_to_the_next_call_and_spares_open_ones(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load("compression.algo = [gzip]", "servers.s2 = null");
+        using var client = proxy.Client(protocol);
+        client.Headers["Accept-Encoding"] = "gzip";
+        await client.CallAsync();
+        using var open = await client.OpenAsync();
+
+        proxy.Load("""rules = ["set-header X-Added new"]""", "servers.s1 = null");
+        await client.CallAsync();
+        Assert.Equal(("s2", "new", ""), (client["X-Server"], client["X-Seen-Added"], client["Content-Encoding"]));
+        await AssertUndisturbedAsync(open);
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
+    public async Task Drain_lets_an_open_call_finish_and_then_closes_its_connection(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load();
+        using var client = proxy.Client(protocol);
+        using (var open = await client.OpenAsync())
+        {
+            proxy.Plane.SetStopping(true);
+            proxy.Plane.CloseFrontend("www");
+            await proxy.UntilAsync(counters => !counters.Frontends.Single().IsOpen);
+            await AssertUndisturbedAsync(open);
+        }
+
+        await proxy.UntilAsync(counters => counters.Frontends.Sum(frontend => frontend.Sessions) == 0);
+    }
+
+    private static async Task AssertUndisturbedAsync(Call call)
+    {
+        await call.PassAsync("still open");
+        await call.FinishAsync();
+    }
+
+    private FeatureProxy Proxy(bool isServerHttp2) => new(servers, isServerHttp2);
+}
