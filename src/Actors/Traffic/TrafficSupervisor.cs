@@ -220,6 +220,15 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             listener.Tell(stop);
     }
 
+    // The data plane does not know a frontend that has been drained since the start of the process.
+    private DataPlaneCounters WithUnopenedFrontends(DataPlaneCounters counters) => counters with
+    {
+        Frontends = counters.Frontends.AddRange(
+            from name in _settings.Frontends.Select(frontend => frontend.Name).Except(counters.Frontends.Select(read => read.Frontend))
+            where _services.Overrides.Last.StateOf("", name) != AdminState.Ready
+            select new FrontendCounters(name, 0, 0, 0, 0, 0)),
+    };
+
     private void Read()
     {
         var timestamp = _services.Time.GetTimestamp();
@@ -240,7 +249,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         foreach (var warning in _http2Warnings.Select(counters.Http2Violations, timestamp))
             _log.Warning("{0}", warning);
         var backends = counters.Backends.ToDictionary(backend => backend.Backend);
-        Context.Parent.Tell(new TrafficMessages.AllCountersRead(counters));
+        Context.Parent.Tell(new TrafficMessages.AllCountersRead(WithUnopenedFrontends(counters)));
         var isForAll = _drainAsker is not null || _readings++ % ReadingsPerRepeat == 0;
         foreach (var (backend, handler) in _handlers)
         {

@@ -31,6 +31,17 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
+    public void Frontend_that_is_drained_since_the_start_is_reported_as_closed()
+    {
+        Services.Overrides.Last = Drained(true);
+
+        Start(Traffic());
+
+        var frontend = Assert.Single(Expect<TrafficMessages.AllCountersRead>().Counters.Frontends);
+        Assert.Equal(("www", false), (frontend.Frontend, frontend.IsOpen));
+    }
+
+    [Fact]
     public async Task Frontend_that_cannot_be_opened_after_a_drain_is_opened_when_it_can()
     {
         var traffic = Start(Traffic());
