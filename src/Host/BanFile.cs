@@ -1,6 +1,9 @@
 using System.Globalization;
+using System.Text;
 using HaActors.Actors.Traffic;
 using HaActors.Host.Logging;
+using HaActors.Host.State;
+using HaActors.Net.Native;
 using HaActors.Net.Status;
 
 namespace HaActors.Host;
@@ -23,9 +26,7 @@ internal sealed class BanFile(string path, NodeProblems? problems = null) : IBan
 
     /// <summary>Where systemd says; null: it says nothing, and bans are kept by the other nodes alone.</summary>
     public static BanFile? OfService(NodeProblems problems) =>
-        Environment.GetEnvironmentVariable("STATE_DIRECTORY") is { Length: > 0 } folder
-            ? new BanFile(Path.Combine(folder.Split(':')[0], "bans"), problems)
-            : null;
+        StateFolder.PathOf("bans") is { } file ? new BanFile(file, problems) : null;
 
     /// <summary>What was written last; none if there is no such file, or another version has written it.</summary>
     public IEnumerable<Ban> Read()
@@ -76,9 +77,7 @@ internal sealed class BanFile(string path, NodeProblems? problems = null) : IBan
 
             try
             {
-                // A crash leaves the file before, or this one, and never a half.
-                File.WriteAllLines($"{path}.new", bans.Select(Line).Prepend(Form));
-                File.Move($"{path}.new", path, overwrite: true);
+                AtomicFile.Write(path, Encoding.UTF8.GetBytes(string.Concat(bans.Select(Line).Prepend(Form).Select(line => $"{line}\n"))));
                 _hasFailed = false;
                 problems?.Clear("state", path);
             }
