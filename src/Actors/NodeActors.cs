@@ -60,11 +60,12 @@ internal static class NodeActors
         yield return new ChildSpec("vips", Lifetime.Topology, settings => VipSupervisor.Props(settings, services.Vips, timings))
             .Critical()
             .Receives<ClusterPicture>()
+            .Receives<TrafficMessages.NodeTraffic>()
             .Receives<VipMessages.NodeDisconnected>()
             .Receives<VipMessages.ReleaseVips>()
             .Receives<HandoverMessages.EndKeptConnections>();
 
-        yield return new ChildSpec("gossip", Lifetime.Topology, settings => GossipActor.Props(settings, services, timings))
+        yield return new ChildSpec("gossip", Lifetime.Topology, settings => GossipActor.Props(settings, services.Gossip, timings))
             .Critical()
             .Receives<OperatorIntent>()
             .Receives<NodeView>()

@@ -48,6 +48,9 @@ public sealed record NodeServices(
     /// <summary>The part that frontends and backends use.</summary>
     public TrafficServices Traffic => new(DataPlane, Names, Verdicts, Overrides, Notify, Problems, Time);
 
+    /// <summary>The part that gossip uses.</summary>
+    public GossipServices Gossip => new(Memory, Intent, new ReportSources(Redundancy, LocalStatus, Outside, Spread, Moves), Time);
+
     /// <summary>What the checks found so far.</summary>
     public VerdictMemory Verdicts { get; } = new();
 

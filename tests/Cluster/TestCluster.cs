@@ -44,6 +44,7 @@ public sealed class TestCluster : IAsyncDisposable
         foreach (var node in _nodes.Values)
             node.Join(seed);
 
+        await AllUpAsync();
         await UntilAsync(() => Loads().Count == nodes && Spread() <= 1, "the addresses are spread");
     }
 

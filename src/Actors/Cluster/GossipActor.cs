@@ -19,7 +19,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private const int RoundsPerRepeat = 5;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly NodeServices _services;
+    private readonly GossipServices _services;
     private readonly NodeTimings _timings;
     private readonly long _incarnation;
     private readonly Action _onStatusChanged;
@@ -32,7 +32,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private int _quietRounds;
     private long _version;
 
-    public GossipActor(Net.Model.ServiceSettings settings, NodeServices services, NodeTimings timings)
+    public GossipActor(Net.Model.ServiceSettings settings, GossipServices services, NodeTimings timings)
     {
         (_services, _timings, _facts) = (services, timings, LocalFacts.Initial(settings));
         var self = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress;
@@ -70,18 +70,18 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(Net.Model.ServiceSettings settings, NodeServices services, NodeTimings timings) =>
+    public static Props Props(Net.Model.ServiceSettings settings, GossipServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new GossipActor(settings, services, timings));
 
     protected override void PreStart()
     {
-        _services.LocalStatus.Changed += _onStatusChanged;
+        _services.Sources.Changed += _onStatusChanged;
         GoBy(_facts.Settings);
         Report();
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.ReportInterval);
     }
 
-    protected override void PostStop() => _services.LocalStatus.Changed -= _onStatusChanged;
+    protected override void PostStop() => _services.Sources.Changed -= _onStatusChanged;
 
     private void ViewChanged(NodeView view)
     {
@@ -293,16 +293,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     private ClusterMessages.NodeReport OwnReport()
     {
         _version = Math.Max(_version + 1, _services.Time.GetTimestamp());
-        var report = _facts.Report(_incarnation, _version, _picture.Plan, _picture.View, _services.Redundancy.Counters);
-        return _services.LocalStatus.AddTo(report, _facts.Settings, _picture) with
-        {
-            Absent = _picture.Absent.Entries.IsEmpty ? null : [.. _picture.Absent.Entries.Values],
-            Leader = _picture.View.Leader?.ToString() ?? "",
-            IntentDigest = _picture.Intent.Digest,
-            Foreign = _facts.Foreign(_services.Outside.Vacant),
-            Seats = _services.Spread.Seats is { IsEmpty: false } seats ? seats : null,
-            Kept = [.. _services.Moves.Kept],
-        };
+        return _services.Sources.Report(_facts, _picture, _incarnation, _version);
     }
 
     private void SendAll(ICanTell peer)

@@ -10,7 +10,7 @@ public sealed class PlanMemory
     private volatile Plan _last = Plan.None;
     private volatile AbsenceTable _absent = AbsenceTable.Empty;
     private volatile ImmutableHashSet<string> _backends = [];
-    private volatile bool _hasServed;
+    private volatile bool _hadMajority;
     private long _incarnation;
 
     /// <summary>The plan; <see cref="Plan.None"/>: none yet in this process.</summary>
@@ -29,11 +29,11 @@ public sealed class PlanMemory
         set => Volatile.Write(ref _incarnation, value);
     }
 
-    /// <summary>True once this process has been part of a majority or has had clients.</summary>
-    public bool HasServed
+    /// <summary>True once this process has been part of a majority.</summary>
+    public bool HadMajority
     {
-        get => _hasServed;
-        set => _hasServed = value;
+        get => _hadMajority;
+        set => _hadMajority = value;
     }
 
     /// <summary>Nodes that were members.</summary>

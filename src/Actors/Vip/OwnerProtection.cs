@@ -5,9 +5,9 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Vip;
 
 /// <summary>What decides how firmly this node holds one VIP.</summary>
-/// <param name="HasMajority">This node is on the side of a partition that should win when it heals (<see cref="Quorum"/>).</param>
+/// <param name="MaxPriority">An <see cref="OwnerPriority"/>. Decides which side of a partition keeps the VIP when the partition heals.</param>
 /// <param name="IsHealthy">Every backend that the VIP requires has a usable server, as seen from this node.</param>
-internal readonly record struct OwnerStanding(bool HasMajority, bool IsHealthy)
+internal readonly record struct OwnerStanding(byte MaxPriority, bool IsHealthy)
 {
     public bool IsDrained { get; init; }
 
@@ -25,12 +25,12 @@ internal static class OwnerProtection
     {
         // Stepping back is meant for routers of other makes. One of our nodes would take the VIP without a handover.
         if (ranking.IsSpared && planned.Priority is not null)
-            return standing is { IsHealthy: true, HasLivePeer: true } ? planned with { WhileMaster = OwnerPriority.Provisional } : planned;
+            return standing is { IsHealthy: true, HasLivePeer: true } ? planned with { WhileMaster = WithoutPlan(standing) } : planned;
 
         var isFirst = planned.Priority == OwnerPriority.Planned;
         return planned with
         {
-            WhileMaster = standing.HasMajority || planned.WhileMaster is null ? planned.WhileMaster : OwnerPriority.Provisional,
+            WhileMaster = planned.WhileMaster is { } priority ? Math.Min(priority, standing.MaxPriority) : null,
             YieldsOnTimeout = !isFirst && (planned.Priority is null || !standing.IsHealthy || standing.HasWeightedSuccessor),
         };
     }
@@ -41,6 +41,8 @@ internal static class OwnerProtection
             : fallback with
             {
                 Priority = standing is { IsHealthy: true, IsDrained: false } ? fallback.Priority : RankPriority.Spared,
-                WhileMaster = standing.IsHealthy ? OwnerPriority.Provisional : RankPriority.Spared,
+                WhileMaster = standing.IsHealthy ? WithoutPlan(standing) : RankPriority.Spared,
             };
+
+    private static byte WithoutPlan(OwnerStanding standing) => Math.Min(OwnerPriority.Provisional, standing.MaxPriority);
 }

@@ -2,18 +2,24 @@ using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
+using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Vip;
 
 /// <summary>Selects this node's preference for a VIP from the plan, or from a fallback ranking. Owned by the VIP supervisor.</summary>
 internal sealed class PreferenceSelector(ServiceSettings settings, PlanMemory memory, OutsideNodes outside)
 {
+    // Counters are read once a second. A node that has received nothing in this many readings has no clients.
+    private const int MaxIdleReadings = 2;
+
     private readonly ImmutableDictionary<string, ImmutableArray<string>> _derived = FallbackRanking.For(settings);
     private readonly string _self = settings.Node.Name;
     private ImmutableDictionary<string, ClusterMessages.ForeignVip> _foreign = ImmutableDictionary<string, ClusterMessages.ForeignVip>.Empty;
     private HashSet<string> _possiblyOutside = [];
     private ClusterPicture? _picture;
-    private bool _hasMajority;
+    private SiteShare _share;
+    private long _bytesIn;
+    private int _idleReadings = MaxIdleReadings;
 
     public ServiceSettings Settings { get; set; } = settings;
 
@@ -21,6 +27,26 @@ internal sealed class PreferenceSelector(ServiceSettings settings, PlanMemory me
 
     /// <summary>True if the heartbeats have shown for a while that this node is in a minority.</summary>
     public bool IsCutOff { get; set; }
+
+    // Where the majority does not decide, the side with the clients has the connections to lose.
+    private byte MaxOwnerPriority => (_share, HasClients: _idleReadings < MaxIdleReadings) switch
+    {
+        _ when IsCutOff => OwnerPriority.Isolated,
+        (SiteShare.Majority, _) or (SiteShare.Half, true) => OwnerPriority.Planned,
+        (SiteShare.Minority, true) => OwnerPriority.Provisional,
+        (SiteShare.Half, false) when memory.HadMajority => OwnerPriority.Provisional,
+        _ => OwnerPriority.Isolated,
+    };
+
+    /// <param name="bytesIn">Received from clients since the process started.</param>
+    /// <returns>True if preferences may have changed.</returns>
+    public bool OnTrafficRead(long bytesIn)
+    {
+        var before = MaxOwnerPriority;
+        _idleReadings = bytesIn > _bytesIn ? 0 : Math.Min(_idleReadings + 1, MaxIdleReadings);
+        _bytesIn = bytesIn;
+        return MaxOwnerPriority != before;
+    }
 
     public void Update(ClusterPicture picture)
     {
@@ -31,10 +57,8 @@ internal sealed class PreferenceSelector(ServiceSettings settings, PlanMemory me
             ? [.. Settings.Vips.Select(vip => vip.Name).Except(outside.AreThere ? picture.Owners().Keys : _foreign.Keys)]
             : [];
 
-        // Half of the site is enough for a node that was part of it or has had clients, but not for one that booted behind a closed port.
-        var share = Quorum.Share(picture, Settings.Seeds);
-        memory.HasServed |= share == SiteShare.Majority || picture.Reports.GetValueOrDefault(_self)?.Load?.BytesIn > 0;
-        _hasMajority = share == SiteShare.Majority || (share == SiteShare.Half && memory.HasServed);
+        _share = Quorum.Share(picture, Settings.Seeds);
+        memory.HadMajority |= _share == SiteShare.Majority;
     }
 
     /// <param name="followsPlan">False while this node is not a settled member.</param>
@@ -72,7 +96,7 @@ internal sealed class PreferenceSelector(ServiceSettings settings, PlanMemory me
     private OwnerStanding StandingFor(VipSettings vip)
     {
         var failed = _picture?.Reports.GetValueOrDefault(_self)?.FailedBackends ?? [];
-        return new OwnerStanding(_hasMajority && !IsCutOff, !vip.Requires.Any(failed.Contains))
+        return new OwnerStanding(MaxOwnerPriority, !vip.Requires.Any(failed.Contains))
         {
             IsDrained = _picture?.Drains.Contains(_self) == true,
             HasLivePeer = Peers.IsAnyAlive,

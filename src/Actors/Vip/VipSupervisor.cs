@@ -62,6 +62,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         Receive<VipMessages.NodeDisconnected>(Disconnected);
         Receive<GossipMessages.ConnectionLost>(Lost);
         Receive<PeerChanged>(changed => OnPeerChanged(changed.Life));
+        Receive<TrafficMessages.NodeTraffic>(OnTrafficRead);
         Receive<CutOffConfirmed>(_ => SetCutOff(true));
         Receive<CutOffEnded>(_ => SetCutOff(false));
         Receive<WaitedForPlan>(_ => StopWaiting());
@@ -195,6 +196,12 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         _handover.Tell(_preferences.Peers);
         WatchForCutOff();
         ApplyAll();
+    }
+
+    private void OnTrafficRead(TrafficMessages.NodeTraffic traffic)
+    {
+        if (_preferences.OnTrafficRead(traffic.BytesIn))
+            ApplyAll();
     }
 
     private void WatchForCutOff()

@@ -13,7 +13,7 @@ public sealed class GossipActorTests : ActorTest
     [Fact]
     public void Verdicts_that_come_together_make_one_picture()
     {
-        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services, Timings with { ReportInterval = Patience * 4, ReportDelay = TimeSpan.FromMilliseconds(500) }));
+        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = Patience * 4, ReportDelay = TimeSpan.FromMilliseconds(500) }));
 
         gossip.Tell(new ClusterMessages.NodeReport("h2", 1, 1, 1, 0, "", 100, false, [], []));
         for (var i = 0; i < 3; i++)
@@ -26,7 +26,7 @@ public sealed class GossipActorTests : ActorTest
     [Fact]
     public void Report_without_news_waits_for_the_next_round()
     {
-        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services, Timings with { ReportInterval = Patience * 4 }));
+        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = Patience * 4 }));
         var report = new ClusterMessages.NodeReport("h2", 1, 1, 1, 0, "", 100, false, [], [], new ClusterMessages.NodeLoad(5, 0, 0, [], []));
 
         gossip.Tell(report);
@@ -44,7 +44,7 @@ public sealed class GossipActorTests : ActorTest
         // The clock stands, so that the version of the node's own report is the number of the round.
         using var checks = new CheckScheduler();
         var services = new NodeServices(Lan.Join("h1"), DataPlane, Handover, Probes, checks, Names, new PlanMemory(), new HandClock());
-        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), services, Timings with { ReportInterval = TimeSpan.FromMilliseconds(20) }));
+        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), services.Gossip, Timings with { ReportInterval = TimeSpan.FromMilliseconds(20) }));
 
         long[] rounds = [.. Enumerable.Range(0, 13).Select(_ => NextRound())];
         Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 16, 21], rounds);
@@ -70,7 +70,7 @@ public sealed class GossipActorTests : ActorTest
         {
             Nodes = view.Nodes.SetItem("h2", view.Nodes["h2"] with { Address = Akka.Cluster.Cluster.Get(peer).SelfAddress, Reachable = reachable }),
         };
-        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services, Timings with { ReportInterval = Patience * 4 }));
+        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = Patience * 4 }));
 
         gossip.Tell(With(reachable: true));
         Assert.True(heard.TryTake(out _, Patience), "nothing came at first");
@@ -88,7 +88,7 @@ public sealed class GossipActorTests : ActorTest
         using var heard = new BlockingCollection<object>();
         using var heardAnew = new BlockingCollection<object>();
         var (member, namesake) = (System.ActorOf(Props.Create(() => new Ear(heard))), System.ActorOf(Props.Create(() => new Ear(heard))));
-        var gossip = System.ActorOf(GossipActor.Props(Samples.Settings("h1", []), Services, Timings with { ReportInterval = Patience * 4 }));
+        var gossip = System.ActorOf(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = Patience * 4 }));
         var picture = Pictures.Of(2);
         var report = picture.Reports["h2"];
         gossip.Tell(picture.View);
@@ -111,7 +111,7 @@ public sealed class GossipActorTests : ActorTest
         Services.Moves.Set(Samples.Vip("web"), HandoverState.Initial with { Keeping = new Keeping(1, "h2", null, true, 0) });
         Services.Moves.Set(Samples.Vip("mail"), HandoverState.Initial);
 
-        Start(GossipActor.Props(Samples.Settings("h1", []), Services, Timings));
+        Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
 
         Assert.Equal("web", Assert.Single(Expect<ClusterPicture>(picture => picture.Reports.ContainsKey("h1")).Reports["h1"].Kept!.Value));
     }
@@ -124,7 +124,7 @@ public sealed class GossipActorTests : ActorTest
         var plan = Services.Memory.Last = PlacementPlanner.Make(Worlds.Of(1, 1));
         Services.Memory.Incarnation = Akka.Cluster.Cluster.Get(System).SelfUniqueAddress.Uid + (isSameSystem ? 0L : 1L);
 
-        Start(GossipActor.Props(Samples.Settings("h1", []), Services, Timings));
+        Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
 
         Assert.Same(isSameSystem ? plan : Plan.None, Expect<ClusterPicture>().Plan);
     }
@@ -132,7 +132,7 @@ public sealed class GossipActorTests : ActorTest
     [Fact]
     public void Plan_is_adopted_only_when_a_majority_follows_its_leader()
     {
-        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services, Timings));
+        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
         var picture = Pictures.Of(3, leader: 2);
         var plan = PlacementPlanner.Make(Worlds.Of(3, 1)) with { Leader = picture.View.Leader!.ToString() };
 

@@ -20,7 +20,7 @@ public sealed class PreferenceSelectorTests
     {
         var outside = Selector(seeds: 3, ClusterPicture.Empty(Pictures.Of(1).View.Self)).Select(Vip, isMaster: true, followsPlan: false);
 
-        Assert.Equal(OwnerPriority.Provisional, outside.WhileMaster);
+        Assert.Equal(OwnerPriority.Isolated, outside.WhileMaster);
         Assert.False(outside.YieldsOnTimeout);
     }
 
@@ -35,20 +35,26 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData(1, 1, OwnerPriority.Planned)]
     [InlineData(2, 3, OwnerPriority.Planned)]
-    [InlineData(1, 2, OwnerPriority.Provisional)]
-    [InlineData(1, 3, OwnerPriority.Provisional)]
-    [InlineData(2, 5, OwnerPriority.Provisional)]
-    public void Node_that_starts_in_a_minority_owns_provisionally(int members, int seeds, byte priority) =>
+    [InlineData(1, 2, OwnerPriority.Isolated)]
+    [InlineData(1, 3, OwnerPriority.Isolated)]
+    [InlineData(2, 5, OwnerPriority.Isolated)]
+    public void Node_that_starts_without_a_majority_has_the_lowest_owner_priority(int members, int seeds, byte priority) =>
         Assert.Equal(priority, Selector(seeds, Pictures.Of(members, PlanFor("h1"))).Select(Vip, true, true).WhileMaster);
 
-    [Fact]
-    public void Survivor_of_a_pair_keeps_the_full_priority()
+    [Theory]
+    [InlineData(2, OwnerPriority.Planned, OwnerPriority.Provisional)]
+    [InlineData(3, OwnerPriority.Provisional, OwnerPriority.Isolated)]
+    public void Lone_owner_has_a_higher_priority_while_it_has_clients(int nodes, byte withClients, byte without)
     {
-        var selector = Selector(seeds: 2, Pictures.Of(2, PlanFor("h1", "h2")));
-
+        var selector = Selector(seeds: nodes, Pictures.Of(nodes, PlanFor("h1", "h2")));
         selector.Update(Pictures.Of(1, PlanFor("h1")));
 
-        Assert.Equal(OwnerPriority.Planned, selector.Select(Vip, true, true).WhileMaster);
+        Assert.True(selector.OnTrafficRead(100));
+        Assert.False(selector.OnTrafficRead(100));
+        Assert.Equal(withClients, selector.Select(Vip, true, true).WhileMaster);
+
+        Assert.True(selector.OnTrafficRead(100));
+        Assert.Equal(without, selector.Select(Vip, true, true).WhileMaster);
     }
 
     [Fact]
@@ -70,7 +76,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Theory]
-    [InlineData(PeerPhase.Beating, OwnerPriority.Provisional)]
+    [InlineData(PeerPhase.Beating, OwnerPriority.Isolated)]
     [InlineData(PeerPhase.Dead, RankPriority.Spared)]
     public void Drained_lone_owner_steps_back_only_if_no_other_node_is_alive(PeerPhase peer, byte priority)
     {

@@ -232,7 +232,7 @@ public sealed class VipSupervisorTests : ActorTest
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: OwnerPriority.Planned });
 
         SetPeers(PeerPhase.Dead);
-        await UntilAsync(() => Engine.Priorities["v1"] == OwnerPriority.Provisional);
+        await UntilAsync(() => Engine.Priorities["v1"] == OwnerPriority.Isolated);
         SetPeers(PeerPhase.Beating);
         await UntilAsync(() => Engine.Priorities["v1"] == OwnerPriority.Planned);
 

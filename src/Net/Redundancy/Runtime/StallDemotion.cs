@@ -1,7 +1,7 @@
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// Lowers this node's Masters to <see cref="OwnerPriority.Provisional"/> after a stall that outlasted their addresses. A successor that
+/// Lowers this node's Masters to <see cref="OwnerPriority.Isolated"/> after a stall that outlasted their addresses. A successor that
 /// took over meanwhile has the clients by now, and must not be preempted without a handover. Runs on the redundancy thread.
 /// </summary>
 internal sealed class StallDemotion(VipTable vips, VipStepper stepper)

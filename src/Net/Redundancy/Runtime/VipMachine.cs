@@ -46,7 +46,7 @@ internal sealed class VipMachine
         ? byte.MaxValue
         : (byte)Math.Clamp(Planned + TrackWeight, RedundancyMachine.LowestPriority, MaxPriority);
 
-    private int MaxPriority => Math.Clamp(Planned, OwnerPriority.MaxBackup, WasStalled ? OwnerPriority.Provisional : OwnerPriority.Planned);
+    private int MaxPriority => Math.Clamp(Planned, OwnerPriority.MaxBackup, WasStalled ? OwnerPriority.Isolated : OwnerPriority.Planned);
 
     /// <summary>Number in the timer table.</summary>
     public int Slot { get; }

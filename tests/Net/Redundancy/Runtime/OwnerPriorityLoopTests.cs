@@ -22,7 +22,7 @@ public sealed class OwnerPriorityLoopTests : IDisposable
 
         _test.Hear(OwnerPriority.Holding);
 
-        Assert.Equal((VipState.Backup, OwnerPriority.Provisional), (_test.StateOf(51), Priority));
+        Assert.Equal((VipState.Backup, OwnerPriority.Isolated), (_test.StateOf(51), Priority));
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class OwnerPriorityLoopTests : IDisposable
 
         _test.Loop.Pass();
 
-        Assert.Equal(OwnerPriority.Provisional, Priority);
+        Assert.Equal(OwnerPriority.Isolated, Priority);
         _test.PassUntil(() => Priority == OwnerPriority.Planned);
     }
 

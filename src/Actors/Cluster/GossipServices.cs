@@ -1,0 +1,6 @@
+using HaActors.Actors.Intent;
+
+namespace HaActors.Actors.Cluster;
+
+/// <summary>What the gossip actor depends on.</summary>
+public sealed record GossipServices(PlanMemory Memory, IntentMemory Intent, ReportSources Sources, TimeProvider Time);

@@ -1,0 +1,29 @@
+using HaActors.Actors.Messages;
+using HaActors.Actors.Monitoring;
+using HaActors.Actors.Vip.Handover;
+using HaActors.Actors.Vip.Spread;
+using HaActors.Net.Redundancy;
+
+namespace HaActors.Actors.Cluster;
+
+/// <summary>Read-only access to the state of other components that goes into this node's report.</summary>
+public sealed class ReportSources(IRedundancyEngine engine, LocalStatus status, OutsideNodes outside, SpreadBook spread, PlannedMoves moves)
+{
+    /// <summary>Raised on any thread when the node's status changes, so that a report is due.</summary>
+    public event Action? Changed
+    {
+        add => status.Changed += value;
+        remove => status.Changed -= value;
+    }
+
+    public ClusterMessages.NodeReport Report(LocalFacts facts, ClusterPicture picture, long incarnation, long version) =>
+        status.AddTo(facts.Report(incarnation, version, picture.Plan, picture.View, engine.Counters), facts.Settings, picture) with
+        {
+            Absent = picture.Absent.Entries.IsEmpty ? null : [.. picture.Absent.Entries.Values],
+            Leader = picture.View.Leader?.ToString() ?? "",
+            IntentDigest = picture.Intent.Digest,
+            Foreign = facts.Foreign(outside.Vacant),
+            Seats = spread.Seats is { IsEmpty: false } seats ? seats : null,
+            Kept = [.. moves.Kept],
+        };
+}
