@@ -63,9 +63,10 @@ public sealed class RelatedTrafficTests
         Assert.True(site.On("h1").RedirectAsync(site.Vip, site.Seat("h2"), Lifetime, isOwner: false).Result);
         NarrowPathToFar();
 
-        site.LastAccepted.Send(new byte[BulkSize]);
+        // One segment, because a shorter last one would get through and be acknowledged.
+        site.LastAccepted.Send(new byte[1400]);
 
-        ReceiveBulk(idle);
+        Receive(idle, 1400);
     }
 
     [SkippableTheory]
@@ -139,6 +140,7 @@ public sealed class RelatedTrafficTests
     private static void Route(string through)
     {
         Run(through, "sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1");
+        Run(through, "sysctl", "-qw", "net.ipv4.conf.all.send_redirects=0", "net.ipv4.conf.eth0.send_redirects=0");
         Run("far", "sysctl", "-qw", "net.ipv6.conf.eth0.accept_redirects=0");
         Ip(through, "addr", "add", "10.99.0.1/24", "dev", "eth0");
         Ip(through, "addr", "add", "fd99::1/64", "dev", "eth0", "nodad");
@@ -156,13 +158,13 @@ public sealed class RelatedTrafficTests
     private static void Download(Socket socket)
     {
         socket.Send("!"u8);
-        ReceiveBulk(socket);
+        Receive(socket, BulkSize);
     }
 
-    private static void ReceiveBulk(Socket socket)
+    private static void Receive(Socket socket, int length)
     {
         using var stream = new NetworkStream(socket) { ReadTimeout = (int)LabFixture.AnswerLimit.TotalMilliseconds };
-        stream.ReadExactly(new byte[BulkSize]);
+        stream.ReadExactly(new byte[length]);
     }
 
     private static void Run(string host, params string[] command) =>
