@@ -235,7 +235,8 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
         bool Accepts(string node) => Lives(node) && !_lives.HasStalled(entry.Nodes.GetValueOrDefault(node));
 
         Standing StandingOf(string node) =>
-            Lives(node) ? SpreadMembers.SeatOf(entry.Vip.Name, picture, node) is not { } seat ? Standing.Present
+            Lives(node) ? !Accepts(node) ? Standing.Doubtful
+                : SpreadMembers.SeatOf(entry.Vip.Name, picture, node) is not { } seat ? Standing.Present
                 : seat.Table == entry.Dealt && entry.Doubts.IsHeard(_self, node, seat) ? Standing.Informed
                 : seat.Table != 0 && seat.Table == entry.DealtBefore ? Standing.Prepared
                 : Standing.Present

@@ -58,7 +58,6 @@ public sealed class SpreadActorTests : ActorTest
         // Heartbeats of h2 prove nothing, which is not a stall.
         Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.12")], PeerPhase.Unproven));
         Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
-        actor.Tell(World(SlotTable.StampOf(SlotTable.Deal(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100 }))));
 
         await UntilAsync(() => !Rules()!.Holders.Contains(1));
         Assert.Contains(0, Rules()!.Holders);
