@@ -247,8 +247,7 @@ public sealed class VipSupervisorTests : ActorTest
     public void Release_closes_every_machine_and_a_later_plan_opens_none()
     {
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(3)), Services.Vips, Timings));
-        for (var i = 0; i < 3; i++)
-            Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
+        ExpectOwnerOf(3);
 
         supervisor.Tell(new VipMessages.ReleaseVips("shutdown"));
         Assert.Equal(3, Expect<VipMessages.VipsReleased>().Count);
@@ -265,7 +264,7 @@ public sealed class VipSupervisorTests : ActorTest
         Engine.Failures = 2;
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
 
-        Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
+        ExpectOwnerOf(1);
         Engine.Close("v1", "test");
         Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Initialize);
     }
@@ -287,12 +286,18 @@ public sealed class VipSupervisorTests : ActorTest
     public async Task Stopping_leaves_the_machines_as_they_are()
     {
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
-        Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
-        Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
+        ExpectOwnerOf(2);
 
         await System.Terminate();
 
         Assert.Equal(2, Engine.Priorities.Count);
+    }
+
+    /// <summary>Each VIP reports this priority once, as the last step of a takeover without a cluster.</summary>
+    private void ExpectOwnerOf(int vips)
+    {
+        for (var i = 0; i < vips; i++)
+            Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: OwnerPriority.Isolated });
     }
 
     private static Plan PlanFor(string vip, params string[] nodes) => Plan.None with
