@@ -92,18 +92,24 @@ internal sealed class Incarnation
     }
 
     /// <summary>Puts new settings in force.</summary>
+    /// <exception cref="RejoiningException">The actor system ended before the guardian had accepted them.</exception>
     public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(ServiceSettings next)
     {
-        try
+        var reply = _guardian.Ask<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next), ReconfigureLimit);
+        await Task.WhenAny(reply, Ended);
+        if (reply.IsCompletedSuccessfully)
+            return await reply;
+
+        _ = reply.ContinueWith(failed => failed.Exception, TaskContinuationOptions.OnlyOnFaulted);
+        var isAccepted = ReferenceEquals(_active.Pending ?? _active.Current, next);
+        return (isAccepted, Ended.IsCompleted) switch
         {
-            return await _guardian.Ask<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next), ReconfigureLimit);
-        }
-        catch (AskTimeoutException)
-        {
-            return ReferenceEquals(_active.Pending ?? _active.Current, next)
-                ? new($"the listeners were not open after {ReconfigureLimit.TotalSeconds:0} s")
-                : GuardianMessages.Reconfigured.Refused($"the node did not respond within {ReconfigureLimit.TotalSeconds:0} s; try again");
-        }
+            // The next guardian starts with the accepted settings.
+            (true, true) => new(null),
+            (true, false) => new($"the listeners were not open after {ReconfigureLimit.TotalSeconds:0} s"),
+            (false, true) => throw new RejoiningException(RejoiningException.Unavailable),
+            _ => GuardianMessages.Reconfigured.Refused($"the node did not respond within {ReconfigureLimit.TotalSeconds:0} s; try again"),
+        };
     }
 
     /// <summary>Puts a sentence among the events that operators see on every node.</summary>

@@ -144,7 +144,7 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
     private async Task ReloadAsync()
     {
         _systemd.Reloading();
-        await reloader.ReloadAsync();
+        await reloader.ReloadEventuallyAsync();
         _systemd.Ready();
     }
 

@@ -9,6 +9,7 @@ using HaActors.Net.Model;
 namespace HaActors.Host;
 
 /// <summary>Sends new settings to the running actors.</summary>
+/// <exception cref="RejoiningException">The actors ended before they accepted the settings.</exception>
 internal delegate Task<GuardianMessages.Reconfigured> ApplySettings(ServiceSettings next);
 
 /// <summary>
@@ -19,12 +20,15 @@ internal sealed class Reloader
 {
     private const string Source = "reload";
 
+    private static readonly CommandResult Rejoining = Refused([RejoiningException.Unavailable]);
+
     private readonly ConfigSource _source;
     private readonly Func<Interfaces> _interfaces;
     private readonly SemaphoreSlim _turn = new(1, 1);
     private volatile HostSettings _current;
     private ImmutableArray<WrittenValue> _written;
     private volatile ApplySettings? _apply;
+    private TaskCompletionSource _nextActors = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <param name="source">Read anew at every reload.</param>
     /// <param name="start">What it said at start; without errors.</param>
@@ -44,7 +48,11 @@ internal sealed class Reloader
     /// <summary>Null while no actors are running.</summary>
     public ApplySettings? Apply
     {
-        set => _apply = value;
+        set
+        {
+            _apply = value;
+            Interlocked.Exchange(ref _nextActors, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        }
     }
 
     /// <summary>The actors behind this way to them have ended; a newer way stays.</summary>
@@ -52,6 +60,19 @@ internal sealed class Reloader
 
     /// <summary>The values that the configuration in force spells out, without secrets.</summary>
     public CommandResult Show(RowFormat format) => new(true, Rows.Render(Secrets.Hide(_written).ToArray(), format));
+
+    /// <summary>As <see cref="ReloadAsync"/>, but waits out a rejoin: the sender of a signal sees no refusal and would not try again.</summary>
+    public async Task<CommandResult> ReloadEventuallyAsync()
+    {
+        while (true)
+        {
+            var nextActors = Volatile.Read(ref _nextActors).Task;
+            if (await ReloadAsync() is var result && result != Rejoining)
+                return result;
+            HostLog.Current.Info(Source, "the reload will be repeated as soon as this node's actors have restarted");
+            await nextActors;
+        }
+    }
 
     /// <summary>Reads the file again and puts it in force; every outcome is logged, too.</summary>
     public async Task<CommandResult> ReloadAsync()
@@ -88,10 +109,19 @@ internal sealed class Reloader
         if (obstacles.Length > 0)
             return Refused(obstacles);
         if (_apply is not { } apply)
-            return Refused(["this node is between two memberships of its cluster; try again in a moment"]);
+            return Rejoining;
 
         next = next with { Services = next.Services with { ChangedBackends = ChangedBackends(next.Services, changes) } };
-        var outcome = await apply(next.Services);
+        GuardianMessages.Reconfigured outcome;
+        try
+        {
+            outcome = await apply(next.Services);
+        }
+        catch (RejoiningException)
+        {
+            return Rejoining;
+        }
+
         if (outcome.IsRefused)
             return Refused([outcome.Failure!]);
 

@@ -122,6 +122,32 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
+    public async Task Reload_by_signal_without_actors_is_applied_by_the_next_ones()
+    {
+        _reloader.Apply = null;
+        Write("ha.backends.app.servers.s1.weight = 60");
+        var reload = _reloader.ReloadEventuallyAsync();
+        Assert.False(reload.IsCompleted);
+
+        _reloader.Apply = Applied;
+        Assert.StartsWith("revision 2 is in force", (await reload).Text);
+    }
+
+    [Fact]
+    public async Task Reload_by_signal_is_repeated_if_the_actors_end_before_accepting_it()
+    {
+        _reloader.Apply = _ =>
+        {
+            _reloader.Apply = Applied;
+            throw new RejoiningException(RejoiningException.Unavailable);
+        };
+        Write("ha.backends.app.servers.s1.weight = 60");
+
+        Assert.StartsWith("revision 2 is in force", (await _reloader.ReloadEventuallyAsync()).Text);
+        Assert.Single(_applied);
+    }
+
+    [Fact]
     public async Task Reload_that_the_actors_refuse_changes_nothing_and_can_be_tried_again()
     {
         _reloader.Apply = _ => Task.FromResult(GuardianMessages.Reconfigured.Refused("another reload is under way"));
