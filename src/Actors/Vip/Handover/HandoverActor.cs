@@ -107,6 +107,9 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
             }
         }
 
+        foreach (var (vip, next) in _moves.EndsToRepeat(before.Values))
+            _performer.TellPeers(new HandoverMessages.KeepingEnded(vip, _self, next));
+
         _moves.CountReports();
         foreach (var (vip, keeper) in _moves.FindIdleKeepers())
             Step(vip, new HandoverEvent.KeeperGone(keeper, null));

@@ -55,6 +55,7 @@ internal sealed class MovePerformer(
                 TellPeers(new HandoverMessages.VipTaken(vip.Name, self, taken.Next));
                 break;
             case HandoverEffect.TellEnded ended:
+                services.Moves.OnKeepingEnded(vip.Name, ended.Next);
                 TellPeers(new HandoverMessages.KeepingEnded(vip.Name, self, ended.Next));
                 break;
             case HandoverEffect.StartTimer timer:
@@ -81,7 +82,7 @@ internal sealed class MovePerformer(
     public void Count(CountNow count) => services.Handover.CountAsync(count.Vip).PipeTo(
         _actor, success: left => new MoveHappened(count.Vip.Name, new HandoverEvent.Counted(count.Attempt, left)));
 
-    private void TellPeers(IClusterMessage message)
+    public void TellPeers(IClusterMessage message)
     {
         foreach (var node in services.Moves.Picture?.View.Nodes.Keys.Where(node => node != self) ?? [])
             TellNode(node, message);

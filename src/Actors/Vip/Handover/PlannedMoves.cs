@@ -16,6 +16,7 @@ public sealed class PlannedMoves
     private readonly Dictionary<string, (VipSettings Vip, HandoverState State)> _moves = [];
     private readonly Dictionary<string, (VipTaker Who, Heard Since)> _takers = [];
     private readonly Dictionary<string, Heard> _idle = [];      // former owners that report to keep nothing
+    private readonly Dictionary<string, KeeperRoute> _earlierKeepers = [];
     private readonly Dictionary<(string Vip, Type Kind), (HandoverEvent Event, long End)> _limits = [];
 
     private volatile ImmutableSortedSet<string> _kept = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
@@ -36,6 +37,25 @@ public sealed class PlannedMoves
     {
         _moves[vip.Name] = (vip, state);
         _kept = state.Keeping is null ? _kept.Remove(vip.Name) : _kept.Add(vip.Name);
+        if (state.IsMaster || state.Keeping is not null)
+            _earlierKeepers.Remove(vip.Name);
+    }
+
+    /// <summary>
+    /// If <see cref="Picture"/> has a new member: each VIP whose keeping has ended here, with the earlier keeper that this node was
+    /// forwarding to. An owner that was outside the cluster at that time has missed the route and still sends the packets here.
+    /// </summary>
+    /// <param name="before">The members of the previous picture.</param>
+    public IReadOnlyList<KeyValuePair<string, KeeperRoute>> EndsToRepeat(IEnumerable<NodeMember> before) =>
+        _earlierKeepers.Count > 0 && Picture?.View.Nodes.Values.ExceptBy(before.Select(Identity), Identity).Any() == true
+            ? [.. _earlierKeepers]
+            : [];
+
+    /// <param name="next">Null if no earlier keeper is left.</param>
+    public void OnKeepingEnded(string vip, KeeperRoute? next)
+    {
+        if (next is not null && _moves.ContainsKey(vip))
+            _earlierKeepers[vip] = next;
     }
 
     public void Forget(string vip)
@@ -43,6 +63,7 @@ public sealed class PlannedMoves
         _kept = _kept.Remove(vip);
         _idle.Remove(vip);
         _moves.Remove(vip);
+        _earlierKeepers.Remove(vip);
         _takers.Remove(vip);
         foreach (var limit in _limits.Keys.Where(limit => limit.Vip == vip).ToArray())
             _limits.Remove(limit);
@@ -99,6 +120,8 @@ public sealed class PlannedMoves
         foreach (var vip in _takers.Where(taken => condition(taken.Value.Since)).Select(taken => taken.Key).ToArray())
             _takers.Remove(vip);
     }
+
+    private static (string, long) Identity(NodeMember node) => (node.Name, node.Incarnation);
 
     private long ReportOf(string node) => Picture?.Reports.GetValueOrDefault(node)?.Version ?? 0;
 
