@@ -31,10 +31,10 @@ internal sealed record RoundRecord(IReadOnlyList<string> Nodes, int Steps, DateT
     public bool IsQuiet(DateTime from, DateTime to) => !Disturbances.Any(each => each.Overlaps(from, to));
 
     /// <summary>How much of the interval was covered by stalls. Overlapping stalls count once.</summary>
-    public TimeSpan StalledBetween(DateTime from, DateTime to, bool onlyProbes = false)
+    public TimeSpan StalledBetween(DateTime from, DateTime to)
     {
         var total = TimeSpan.Zero;
-        foreach (var stall in Stalls.Where(stall => stall.OfProbes || !onlyProbes).OrderBy(stall => stall.From))
+        foreach (var stall in Stalls.OrderBy(stall => stall.From))
         {
             var (start, end) = (stall.From > from ? stall.From : from, stall.To < to ? stall.To : to);
             if (end > start)

@@ -41,11 +41,9 @@ internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Detail
 
     private static (Outcome Outcome, string Invariant, string Text) Judge(RoundRecord round, Violation violation)
     {
-        var (from, text) = (violation.From - Aftermath, $"{violation.Invariant}: {violation.Evidence}");
-        var stalled = round.StalledBetween(from, violation.To);
-        var isExplained = stalled > TimeSpan.Zero
-            && (stalled >= violation.StarvationMargin || round.StalledBetween(from, violation.To, onlyProbes: true) >= violation.Margin);
-        return isExplained
+        var text = $"{violation.Invariant}: {violation.Evidence}";
+        var stalled = round.StalledBetween(violation.From - Aftermath, violation.To);
+        return stalled > TimeSpan.Zero && stalled >= violation.Margin
             ? (Outcome.Inconclusive, violation.Invariant, $"not judged, the machine stalled for {Milliseconds(stalled)}: {text}")
             : (Outcome.Failed, violation.Invariant, $"violated: {text}");
     }

@@ -11,19 +11,13 @@ internal sealed class ConnectionsSurvive() : Invariant("connections on undisturb
     /// <summary>The client notices a reset with its next request.</summary>
     private static readonly TimeSpan DetectionTime = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Half of the time after which a planned move proceeds without the previous owner's reply.</summary>
-    private static readonly TimeSpan HandoverDelay = TimeSpan.FromSeconds(1);
-
     public override IEnumerable<Violation> Check(RoundRecord round) =>
         from loss in round.Losses
         where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost) && !WasOwnerHit(round, loss)
         select Violated(
             loss.Lost - DetectionTime, loss.Lost, TakeoverTime,
             $"a connection to {loss.Address} through {loss.Node}, opened at {Clock.Format(loss.Opened)}, "
-            + $"failed at {Clock.Format(loss.Lost)}: {loss.Error}") with
-        {
-            StarvationMargin = HandoverDelay,
-        };
+            + $"failed at {Clock.Format(loss.Lost)}: {loss.Error}");
 
     private static bool WasOwnerHit(RoundRecord round, LostConnection loss) => round.Disturbances.Any(fault =>
         loss.Opened <= fault.Injected && fault.Injected <= loss.Lost

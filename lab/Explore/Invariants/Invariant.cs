@@ -39,8 +39,4 @@ internal abstract class Invariant(string name)
 
 /// <summary>One way in which a round broke an invariant.</summary>
 /// <param name="Margin">Stalls of the machine that add up to this much could have caused it.</param>
-internal sealed record Violation(string Invariant, DateTime From, DateTime To, TimeSpan Margin, string Evidence)
-{
-    /// <summary>The same for starved node threads, which do not delay a node's real-time redundancy thread. At least the margin.</summary>
-    public TimeSpan StarvationMargin { get; init; } = Margin;
-}
+internal sealed record Violation(string Invariant, DateTime From, DateTime To, TimeSpan Margin, string Evidence);

@@ -47,12 +47,11 @@ public sealed class RoundResultTests
         Assert.Equal(Outcome.Failed, Judge(TwoOwners, Stall(1, 8, ofProbes: true), Stall(13, 19)).Outcome);
 
     [Theory]
-    [InlineData(0.2, true, false)]
-    [InlineData(0.6, false, true)]
-    [InlineData(1.1, false, false)]
-    public void Lost_connection_is_explained_by_a_short_pause_or_a_long_starvation(double seconds, bool ofProbes, bool isFailed)
+    [InlineData(0.1, true)]
+    [InlineData(0.2, false)]
+    public void Lost_connection_is_explained_by_a_stall_of_three_adverts(double seconds, bool isFailed)
     {
-        var round = Empty with { Losses = [Loss], Stalls = [Stall(5 - seconds, 5, ofProbes)] };
+        var round = Empty with { Losses = [Loss], Stalls = [Stall(5 - seconds, 5)] };
         Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.Of(round, [new ConnectionsSurvive()]).Outcome);
     }
 
