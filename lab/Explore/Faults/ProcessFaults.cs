@@ -31,9 +31,20 @@ internal sealed record Restart(string Node) : ProcessFault([Node])
 /// <summary>SIGKILL for every node at the same time, and a new start.</summary>
 internal sealed record PowerCut(IReadOnlyList<string> Nodes) : ProcessFault(Nodes)
 {
+    /// <summary>Nodes that start together wait briefly for their first plan before they take any address.</summary>
+    private static readonly TimeSpan MaxWaitForPlan = TimeSpan.FromSeconds(5);
+
     public override string Description => "kill all nodes";
 
     public override void Inject(ExploreSite site) => Concurrently.ForEach(Nodes, node => site.Stop(node, gracefully: false));
+
+    public override void Heal(ExploreSite site)
+    {
+        base.Heal(site);
+        var deadline = Clock.Now + MaxWaitForPlan;
+        while (Clock.Now < deadline && !site.Nodes.Any(node => node.Show("vip").Any(vip => vip["state"] != "initialize")))
+            Thread.Sleep(200);
+    }
 }
 
 /// <summary>SIGSTOP and SIGCONT: the process stalls while its kernel continues to respond.</summary>
