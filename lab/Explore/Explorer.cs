@@ -12,6 +12,9 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
     /// <summary>No round begins after this time.</summary>
     public DateTime Deadline { get; init; } = DateTime.MaxValue;
 
+    /// <summary>Called when the nodes of a schedule are in service, after which the run needs little CPU time.</summary>
+    public Action? OnStarted { get; init; }
+
     /// <returns>The outcome of each round that ran. A start that does not pass counts as a round.</returns>
     public List<Outcome> Run(Schedule schedule)
     {
@@ -21,14 +24,19 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
         List<string> report = [schedule.ToString()];
         try
         {
-            try
+            using (var site = new ExploreSite(programs, schedule.Nodes))
+            using (var probes = new SiteProbes(site))
             {
-                RunRounds(schedule, outcomes, report);
-            }
-            catch (LabException e)
-            {
-                Report("aborted", new RoundResult(Outcome.Failed, [e.Message]), report);
-                outcomes.Add(Outcome.Failed);
+                try
+                {
+                    RunRounds(new RoundRunner(site, probes), schedule, outcomes, report);
+                }
+                catch (LabException e)
+                {
+                    var result = RoundResult.OfAbort(e.Message, probes.Stalls.Stalls.Drain(), Clock.Now);
+                    Report("aborted", result, report);
+                    outcomes.Add(result.Outcome);
+                }
             }
 
             if (outcomes.Contains(Outcome.Failed))
@@ -43,13 +51,10 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
         }
     }
 
-    private void RunRounds(Schedule schedule, List<Outcome> outcomes, List<string> report)
+    private void RunRounds(RoundRunner runner, Schedule schedule, List<Outcome> outcomes, List<string> report)
     {
-        using var site = new ExploreSite(programs, schedule.Nodes);
-        using var probes = new SiteProbes(site);
-        var runner = new RoundRunner(site, probes);
         var recovery = new Recovery();
-        var record = runner.Start();
+        var record = runner.Start(OnStarted);
         if (recovery.Check(record).Any())
         {
             Judge("start", record, [recovery]);

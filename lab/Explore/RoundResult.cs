@@ -1,4 +1,5 @@
 using HaActors.Lab.Explore.Invariants;
+using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore;
 
@@ -23,6 +24,9 @@ internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Detail
     /// <summary>The effects of a stall, such as a takeover and its reversal, last about this long.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(1);
 
+    /// <summary>The time that the lab allows for a node's start and for a command.</summary>
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(1);
+
     /// <summary>One fault can break a hundred connections. The timeline lists them all.</summary>
     private const int MaxDetailsPerInvariant = 4;
 
@@ -37,6 +41,15 @@ internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Detail
                 : texts.Take(MaxDetailsPerInvariant).Append($"and {texts.Count() - MaxDetailsPerInvariant} more of this kind"));
         var outcome = judged.Select(each => each.Outcome).Append(blind.Count > 0 ? Outcome.Inconclusive : Outcome.Passed).Max();
         return new RoundResult(outcome, [.. details, .. blind]);
+    }
+
+    /// <summary>A step could not be completed, for example because a node or a command did not finish within a minute.</summary>
+    public static RoundResult OfAbort(string reason, IReadOnlyList<MachineStall> stalls, DateTime now)
+    {
+        var stalled = new RoundRecord([], Steps: 0, now, now) { Stalls = stalls }.StalledBetween(now - StepTimeout, now);
+        return stalled >= StepTimeout / 2
+            ? new RoundResult(Outcome.Inconclusive, [$"not judged, the machine stalled for {Milliseconds(stalled)}: {reason}"])
+            : new RoundResult(Outcome.Failed, [reason]);
     }
 
     private static (Outcome Outcome, string Invariant, string Text) Judge(RoundRecord round, Violation violation)

@@ -16,9 +16,10 @@ internal sealed class RoundRunner(ExploreSite site, SiteProbes probes)
     private readonly List<string> _nodes = [.. site.Nodes.Select(node => node.Name)];
 
     /// <summary>Starts all nodes. The record shows whether they have formed a working cluster.</summary>
-    public RoundRecord Start()
+    public RoundRecord Start(Action? onStarted)
     {
         Concurrently.ForEach(_nodes, site.Start);
+        onStarted?.Invoke();
         return Recover(steps: 0);
     }
 

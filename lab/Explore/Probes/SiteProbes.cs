@@ -1,4 +1,5 @@
 using HaActors.Lab.Measure;
+using HaActors.Lab.Network;
 using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Explore.Probes;
@@ -18,9 +19,9 @@ internal sealed class SiteProbes : IDisposable
         Stalls = new StallProbe(() => site.ProcessesInService);
         _threads =
         [
-            NamespaceThread.Start(SiteLayout.Servers, () => BackendServer.Run(site.Nodes, stop)),
-            NamespaceThread.Start(LabSite.Client, () => Clients.Run(stop)),
-            NamespaceThread.Start(LabSite.Watcher, () => Owners.Run(stop)),
+            StartRealTime(SiteLayout.Servers, () => BackendServer.Run(site.Nodes, stop)),
+            StartRealTime(LabSite.Client, () => Clients.Run(stop)),
+            StartRealTime(LabSite.Watcher, () => Owners.Run(stop)),
             NamespaceThread.Start(LabSite.Watcher, () => Stalls.Run(stop)),
             .. site.Nodes.Select(node => NamespaceThread.Start(node.Name, () => Status.Run(node, stop))),
         ];
@@ -35,7 +36,7 @@ internal sealed class SiteProbes : IDisposable
     public StallProbe Stalls { get; }
 
     /// <summary>A probe that has failed records nothing, which must not look like a round without violations.</summary>
-    /// <exception cref="Network.LabException">A probe has failed.</exception>
+    /// <exception cref="LabException">A probe has failed.</exception>
     public void ThrowIfFailed() => _threads.ForEach(thread => thread.ThrowIfFailed());
 
     public void Dispose()
@@ -44,4 +45,11 @@ internal sealed class SiteProbes : IDisposable
         _threads.ForEach(thread => thread.Wait());
         _stop.Dispose();
     }
+
+    /// <summary>A starved server or client would look like a node that does not serve.</summary>
+    private static NamespaceThread StartRealTime(string host, Action body) => NamespaceThread.Start(host, () =>
+    {
+        LabNative.HurryThread();
+        body();
+    });
 }

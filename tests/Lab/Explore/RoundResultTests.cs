@@ -62,5 +62,11 @@ public sealed class RoundResultTests
         Assert.Equal(["and 6 more of this kind"], result.Details.Skip(4));
     }
 
+    [Theory]
+    [InlineData(20, true)]
+    [InlineData(40, false)]
+    public void Aborted_step_fails_unless_the_machine_stalled_for_half_of_its_time(double stalled, bool isFailed) =>
+        Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.OfAbort("timeout", [Stall(0, stalled)], At(60)).Outcome);
+
     private static RoundResult Judge(RoundRecord round, params MachineStall[] stalls) => RoundResult.Of(round with { Stalls = stalls }, [new OneOwner()]);
 }
