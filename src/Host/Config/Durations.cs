@@ -48,7 +48,7 @@ internal static class Durations
     {
         var (unit, length) = duration == TimeSpan.Zero
             ? Units[2]
-            : Units.Take(6).Reverse().First(u => duration.Ticks % u.Length.Ticks == 0);
-        return string.Create(CultureInfo.InvariantCulture, $"{duration.Ticks / length.Ticks}{unit}");
+            : Units.Take(6).Reverse().FirstOrDefault(u => duration.Ticks % u.Length.Ticks == 0, Units[0]);
+        return string.Create(CultureInfo.InvariantCulture, $"{(decimal)duration.Ticks / length.Ticks}{unit}");
     }
 }

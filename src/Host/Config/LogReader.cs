@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text;
 
 namespace HaActors.Host.Config;
 
@@ -46,6 +47,12 @@ internal static class LogReader
         if (text.StartsWith(Syslog, StringComparison.Ordinal))
         {
             var target = text[Syslog.Length..];
+            if (target.StartsWith('/') && Encoding.UTF8.GetByteCount(target) > AdminReader.LongestSocketPath)
+            {
+                section.Reading.Fail(to, $"a socket's path must have at most {AdminReader.LongestSocketPath} bytes");
+                return null;
+            }
+
             if (target.StartsWith('/'))
                 return log with { Syslog = new UnixDomainSocketEndPoint(target) };
             if (Endpoints.TryBind(target, out var endpoint) && !target.StartsWith('*') || Endpoints.TryV6(target, out endpoint))

@@ -14,6 +14,7 @@ internal static class TrackChains
                     from server in backend.Servers
                     where !server.Health.Track.IsEmpty
                     select (Tracker: new ServerName(backend.Name, server.Name), Tracked: server.Health.Track[0]))
+            .DistinctBy(pair => pair.Tracker) // Validation reports duplicate names later.
             .ToDictionary(pair => pair.Tracker, pair => pair.Tracked);
         var disabled = (from backend in backends from server in backend.Servers where server.Disabled select new ServerName(backend.Name, server.Name)).ToHashSet();
         return [.. backends.Select(backend => backend with { Servers = [.. backend.Servers.Select(Followed)] })];

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Net.Native;
 
 namespace HaActors.Host.Management;
 
@@ -26,6 +27,8 @@ internal sealed record PbmListener(Socket Socket, IDisposable? Lock) : IDisposab
         var held = new FileStream($"{path}.lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         try
         {
+            if (new FileInfo(path) is { Exists: true, Length: > 0 } && !FileOwner.IsSocket(path))
+                throw new IOException($"{path} exists and is not a socket");
             File.Delete(path);
             var door = Open(new UnixDomainSocketEndPoint(path), ProtocolType.Unspecified, held);
             File.SetUnixFileMode(path, Everybody);

@@ -1,0 +1,41 @@
+using HaActors.Host.Config;
+using HaActors.Host.Management;
+
+namespace HaActors.Host.Tests.Config;
+
+/// <summary>Values that pass the first checks and must still produce an error or a result, never an exception.</summary>
+public sealed class UnusualValueTests
+{
+    [Fact]
+    public void Duration_below_a_microsecond_is_formatted()
+    {
+        Assert.True(Durations.TryParse("10.0000001s", out var duration));
+        Assert.Equal("10000000.1us", Durations.Format(duration));
+    }
+
+    [Fact]
+    public void Syslog_path_that_is_too_long_for_a_socket_is_rejected() => Assert.Equal(
+        "ha.log.sessions.to", Reading.Bad(Reading.Node + $"ha.log.sessions.to = \"syslog:/{new string('a', 200)}\"").Path);
+
+    [Fact]
+    public void Duplicate_server_name_is_rejected_when_both_servers_track_another() => Assert.Equal(
+        "ha.backends.b.servers.web.template",
+        Reading.Bad(Reading.Node + """
+            ha.backends.a.servers.s.address = "h:1"
+            ha.backends.b.servers {
+              web1 { address = "h:1", track = "a/s" }
+              web { address = "h:2", template = 1, track = "a/s" }
+            }
+            """).Path);
+
+    [Fact]
+    public void Regular_file_at_the_path_of_the_pbm_socket_is_not_deleted()
+    {
+        using var files = new TempFiles();
+        var path = files.Write("pbm.sock", "data");
+
+        Assert.Throws<IOException>(() => PbmListener.OpenFile(path));
+
+        Assert.Equal("data", File.ReadAllText(path));
+    }
+}
