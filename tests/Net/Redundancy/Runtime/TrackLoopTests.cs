@@ -82,7 +82,7 @@ public sealed class TrackLoopTests : IDisposable
     [Theory]
     [InlineData(-30, -20, 50)]
     [InlineData(-99, -20, 2)]
-    [InlineData(100, 100, 254)]
+    [InlineData(100, 100, OwnerPriority.MaxBackup)]
     public void Weights_add_up_within_the_range_and_follow_the_plan(int first, int second, byte effective)
     {
         Master("a", "b");
@@ -91,7 +91,7 @@ public sealed class TrackLoopTests : IDisposable
         Assert.Equal(effective, Priority());
         Assert.Equal(VipState.Master, _test.StateOf(51));
         _test.Vips.SetPriority("web", 120, "plan");
-        Assert.Equal(Math.Clamp(120 + first + second, 2, 254), Priority());
+        Assert.Equal(Math.Clamp(120 + first + second, 2, OwnerPriority.MaxBackup), Priority());
         _test.Vips.SetTrack("a", default, "");
         _test.Vips.SetTrack("b", default, "");
         Assert.Equal(120, Priority());
