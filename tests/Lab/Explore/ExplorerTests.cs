@@ -1,0 +1,67 @@
+using HaActors.Lab.Explore;
+
+namespace HaActors.Lab.Tests.Explore;
+
+/// <summary>Real clusters under every named schedule and under the first round of one seed per cluster size, side by side.</summary>
+public sealed class ExplorerTests(ExplorerTests.Runs runs) : IClassFixture<ExplorerTests.Runs>
+{
+    /// <summary>A pulled cable among five nodes, a partition among three, and a frozen node of two.</summary>
+    private static readonly int[] Seeds = [2, 15, 22];
+
+    /// <summary>The longest first.</summary>
+    private static readonly List<Schedule> Schedules =
+    [
+        .. NamedSchedules.All.Values.OrderByDescending(schedule => schedule.Rounds.Count),
+        .. Seeds.Select(seed => ScheduleGenerator.Generate(seed, rounds: 1)),
+    ];
+
+    public static TheoryData<string> Names => [.. Schedules.Select(schedule => schedule.Name)];
+
+    [SkippableTheory]
+    [MemberData(nameof(Names))]
+    public async Task Schedule_violates_no_invariant(string name)
+    {
+        LabFixture.Require();
+        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        Programs.Find("haactors");
+
+        var (outcomes, output) = await runs.ResultOf(name);
+
+        Assert.False(outcomes.Contains(Outcome.Failed), output);
+        Skip.If(outcomes.Contains(Outcome.Inconclusive), $"inconclusive, because the machine stalled:\n{output}");
+        Assert.Equal(Schedules.Single(schedule => schedule.Name == name).Rounds.Count, outcomes.Count);
+    }
+
+    /// <summary>Runs all schedules once, each in a lab of its own. Starting nodes takes much CPU time, so the clusters start in turn.</summary>
+    public sealed class Runs : IDisposable
+    {
+        private readonly Lazy<Dictionary<string, Task<(List<Outcome>, string)>>> _runs = new(() =>
+            Schedules.ToDictionary(schedule => schedule.Name, Start));
+
+        internal Task<(List<Outcome> Outcomes, string Output)> ResultOf(string name) => _runs.Value[name];
+
+        public void Dispose()
+        {
+            if (_runs.IsValueCreated)
+                Task.WhenAll(_runs.Value.Values).ContinueWith(_ => { }).Wait();
+        }
+
+        /// <summary>Returns when the nodes have started.</summary>
+        private static Task<(List<Outcome>, string)> Start(Schedule schedule)
+        {
+            var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var run = Task.Factory.StartNew(() => Run(schedule, started.SetResult), TaskCreationOptions.LongRunning);
+            Task.WaitAny(started.Task, run);
+            return run;
+        }
+
+        private static (List<Outcome>, string) Run(Schedule schedule, Action onStarted)
+        {
+            using var lab = LabFixture.Claim();
+            using var output = new StringWriter();
+            var evidence = Path.GetFullPath(Path.Combine(Programs.Folder, "..", "explore"));
+            var outcomes = new Explorer(Programs.Folder, evidence, output) { OnStarted = onStarted }.Run(schedule);
+            return (outcomes, output.ToString());
+        }
+    }
+}
