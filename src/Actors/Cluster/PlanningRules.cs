@@ -131,6 +131,8 @@ internal static class PlanningRules
         + $"|{string.Join(',', input.Restless.Order(StringComparer.Ordinal))}"
         + $"|{input.CatalogHashes}|{string.Join(';', input.Nodes.Select(node => string.Join('+', node.MissingVips.Union(node.Gaps.Keys).Order(StringComparer.Ordinal))))}"
         + $"|{string.Join(',', input.Drains)}|{string.Join(',', input.Pins)}"
+        // Without preemption the plan has to follow the owner, because the owner never follows the plan.
+        + $"|{string.Join(',', input.Vips.Where(vip => !vip.Preempt).Select(vip => input.Owners.GetValueOrDefault(vip.Name)))}"
         // Who is alone plans for what it has.
         + (input.IsAlone ? $"|{string.Join(',', input.Owners.Keys.Concat(input.Foreign.Keys).Order(StringComparer.Ordinal))}" : "");
 

@@ -83,6 +83,17 @@ public sealed class PlanningRulesTests
         Assert.NotEqual(PlanningRules.Trigger(InputFrom(picture), 1, []), PlanningRules.Trigger(InputFrom(picture.Idle("h2", "v2")), 1, []));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void New_owner_triggers_a_plan_only_without_preemption(bool preempt)
+    {
+        var before = InputFrom(Pictures.Of(3, Plan)) with { Vips = [.. Settings.Vips.Select(vip => vip with { Preempt = preempt })] };
+        var after = before with { Owners = before.Owners.SetItem("v1", "h2") };
+
+        Assert.Equal(preempt, PlanningRules.Trigger(before, 1, []) == PlanningRules.Trigger(after, 1, []));
+    }
+
     private static ServiceSettings Settings => Samples.Settings("h1", Samples.Vips(3));
 
     private static PlannerInput InputFrom(ClusterPicture picture, bool moving = false) =>
