@@ -1,3 +1,4 @@
+using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Net.Redundancy;
 
@@ -42,6 +43,9 @@ public sealed record DesiredState
 
     private bool HasYielded { get; init; }
 
+    // A better-ranked successor may be a few milliseconds late, and must still be able to win.
+    private bool IsElectionOpen { get; init; }
+
     // Has been Master in its present place: what it loses after that is lost as any other node would lose it.
     private bool HasRelieved { get; init; }
 
@@ -60,12 +64,14 @@ public sealed record DesiredState
 
     /// <summary>The machine has entered a state.</summary>
     /// <param name="isDelayed">Whether <c>preempt-delay</c> runs from now on.</param>
-    public DesiredState Entered(VipState state, bool isDelayed)
+    /// <param name="isFailover">True if this node has just replaced a failed owner. <see cref="ElectionClosed"/> must follow.</param>
+    public DesiredState Entered(VipState state, bool isDelayed, bool isFailover = false)
     {
         var next = this with
         {
             State = state,
             IsDelayed = isDelayed,
+            IsElectionOpen = isFailover,
             HasYielded = HasYielded && state == VipState.Master,
             HasRelieved = HasRelieved || state == VipState.Master,
         };
@@ -75,6 +81,9 @@ public sealed record DesiredState
             ? next
             : next with { Preparation = Preparation.NotAsked, WasCutOff = state == VipState.Initialize && Order?.Priority is not null }).Decided();
     }
+
+    /// <summary>Every better-ranked successor has had time to take over.</summary>
+    public DesiredState ElectionClosed() => (this with { IsElectionOpen = false }).Decided();
 
     /// <summary><c>preempt-delay</c> is over.</summary>
     public DesiredState Undelayed() => (this with { IsDelayed = false }).Decided();
@@ -110,6 +119,8 @@ public sealed record DesiredState
         var isUnprepared = !isMaster && preference.UntilPrepared is not null && Preparation != Preparation.Agreed;
         var priority = (isMaster, isUnprepared) switch
         {
+            (true, _) when IsElectionOpen && preference.Priority is >= RankPriority.LowestPlanned and <= OwnerPriority.MaxBackup =>
+                preference.Priority,
             (true, _) when !HasYielded => preference.WhileMaster,
             (_, true) => Preparation == Preparation.NotAgreed ? OwnerPriority.Claiming : preference.UntilPrepared,
             _ => preference.Priority,

@@ -19,6 +19,9 @@ public sealed class VipActor : ReceiveActor, IWithTimers
     // An agreed move takes up to this many advertisement intervals. The preparation itself lasts one interval longer.
     private const int AdvertsPerMove = 3;
 
+    // Longer than the skew time of VRRP version 2 for the first successor, which is 164 ms.
+    private static readonly TimeSpan ElectionTime = TimeSpan.FromMilliseconds(300);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly VipSettings _vip;
     private readonly IRedundancyEngine _engine;
@@ -40,6 +43,7 @@ public sealed class VipActor : ReceiveActor, IWithTimers
         Receive<HandOverTimedOut>(_ => Follow(_desired.Unrelieved()));
         Receive<HandoverMessages.MayTake>(may => Follow(_desired.Prepared(may.IsAgreed)));
         Receive<PreparationTimedOut>(_ => Follow(_desired.PreparationTimedOut()));
+        Receive<ElectionOver>(_ => Follow(_desired.ElectionClosed()));
         Receive<RetryDue>(_ => Follow(_desired.Retried()));
         Receive<PreemptDelayOver>(_ => Follow(_desired.Undelayed()));
     }
@@ -123,8 +127,13 @@ public sealed class VipActor : ReceiveActor, IWithTimers
         if (_state == step.To)
             return;
 
+        // The first step after a reload only reports the current state.
+        var isFailover = _state == VipState.Backup && step.To == VipState.Master && step.Trigger != TransitionCause.Preempted;
+        if (isFailover)
+            Timers.StartSingleTimer(nameof(ElectionOver), ElectionOver.Instance, ElectionTime);
+
         _state = step.To;
-        Follow(_desired.Entered(step.To, isDelayed: StartPreemptDelay(step)));
+        Follow(_desired.Entered(step.To, isDelayed: StartPreemptDelay(step), isFailover));
     }
 
     /// <returns>Whether there is one.</returns>
@@ -145,6 +154,11 @@ public sealed class VipActor : ReceiveActor, IWithTimers
     private sealed class PreparationTimedOut : INodeMessage
     {
         public static readonly PreparationTimedOut Instance = new();
+    }
+
+    private sealed class ElectionOver : INodeMessage
+    {
+        public static readonly ElectionOver Instance = new();
     }
 
     private sealed class RetryDue : INodeMessage

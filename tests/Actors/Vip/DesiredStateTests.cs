@@ -127,6 +127,16 @@ public sealed class DesiredStateTests
         Of(DesiredState.Nothing.Placed(ThirdOfThree).Entered(VipState.Backup, false).Entered(VipState.Master, false)));
 
     [Fact]
+    public void Successor_keeps_its_rank_until_a_better_one_has_had_time_to_take_over()
+    {
+        var successor = DesiredState.Nothing.Placed(ThirdOfThree).Entered(VipState.Backup, false)
+            .Entered(VipState.Master, false, isFailover: true);
+
+        Assert.Equal((Third, Preparation.NotAsked), Of(successor));
+        Assert.Equal((Holding, Preparation.NotAsked), Of(successor.ElectionClosed()));
+    }
+
+    [Fact]
     public void Relief_is_asked_for_once_the_move_is_prepared_and_only_once()
     {
         var desired = DesiredState.Nothing.Placed(FirstOfThree with { IsRelief = true }).Entered(VipState.Backup, false);
