@@ -2,7 +2,10 @@ using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>A connection is lost only if a fault hit its own node, or hit the owner of its address, which forwards its packets.</summary>
+/// <summary>
+/// A connection is lost only if a fault hit its own node or the owner of its address, which forwards its packets, or if it was opened on a
+/// successor during a short absence of the owner.
+/// </summary>
 internal sealed class ConnectionsSurvive() : Invariant("connections on undisturbed nodes survive")
 {
     /// <summary>Owners are sampled, so a node counts as the owner if it was seen as such this close to the injection.</summary>
@@ -11,13 +14,21 @@ internal sealed class ConnectionsSurvive() : Invariant("connections on undisturb
     /// <summary>The client notices a reset with its next request.</summary>
     private static readonly TimeSpan DetectionTime = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>An owner that returns within 3 s wins its address back. The rest is for sampling and for noticing the reset.</summary>
+    private static readonly TimeSpan MaxShortAbsence = TimeSpan.FromSeconds(4);
+
     public override IEnumerable<Violation> Check(RoundRecord round) =>
         from loss in round.Losses
-        where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost) && !WasOwnerHit(round, loss)
+        where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost) && !WasOwnerHit(round, loss) && !WasOwnerBrieflyAbsent(round, loss)
         select Violated(
             loss.Lost - DetectionTime, loss.Lost, TakeoverTime,
             $"a connection to {loss.Address} through {loss.Node}, opened at {Clock.Format(loss.Opened)}, "
             + $"failed at {Clock.Format(loss.Lost)}: {loss.Error}");
+
+    private static bool WasOwnerBrieflyAbsent(RoundRecord round, LostConnection loss) => round.Disturbances.Any(fault =>
+        fault.Overlaps(loss.Opened, loss.Opened)
+        && round.Owners.Any(sample => sample.Address == loss.Address && sample.Owners.Contains(fault.Node)
+            && loss.Lost - MaxShortAbsence <= sample.Time && sample.Time <= loss.Opened));
 
     private static bool WasOwnerHit(RoundRecord round, LostConnection loss) => round.Disturbances.Any(fault =>
         loss.Opened <= fault.Injected && fault.Injected <= loss.Lost

@@ -3,6 +3,7 @@ using HaActors.Lab.Explore;
 namespace HaActors.Lab.Tests.Explore;
 
 /// <summary>Real clusters under every named schedule and under the first round of one seed per cluster size, side by side.</summary>
+[Collection(LabCollection.Name)]
 public sealed class ExplorerTests(ExplorerTests.Runs runs) : IClassFixture<ExplorerTests.Runs>
 {
     /// <summary>A pulled cable among five nodes, a partition among three, and a frozen node of two.</summary>
@@ -35,6 +36,11 @@ public sealed class ExplorerTests(ExplorerTests.Runs runs) : IClassFixture<Explo
     /// <summary>Runs all schedules once, each in a lab of its own. Starting nodes takes much CPU time, so the clusters start in turn.</summary>
     public sealed class Runs : IDisposable
     {
+        // More clusters than this starve each other on two cores.
+        private const int MaxConcurrent = 4;
+
+        private static readonly SemaphoreSlim Slots = new(MaxConcurrent);
+
         private readonly Lazy<Dictionary<string, Task<(List<Outcome>, string)>>> _runs = new(() =>
             Schedules.ToDictionary(schedule => schedule.Name, Start));
 
@@ -49,8 +55,10 @@ public sealed class ExplorerTests(ExplorerTests.Runs runs) : IClassFixture<Explo
         /// <summary>Returns when the nodes have started.</summary>
         private static Task<(List<Outcome>, string)> Start(Schedule schedule)
         {
+            Slots.Wait();
             var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             var run = Task.Factory.StartNew(() => Run(schedule, started.SetResult), TaskCreationOptions.LongRunning);
+            _ = run.ContinueWith(_ => Slots.Release(), TaskScheduler.Default);
             Task.WaitAny(started.Task, run);
             return run;
         }

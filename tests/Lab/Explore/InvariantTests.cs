@@ -94,6 +94,16 @@ public sealed class InvariantTests
         });
 
     [Theory]
+    [InlineData(8.5, false)]
+    [InlineData(9.5, true)]
+    public void Successor_may_lose_a_connection_only_after_a_short_absence_of_the_owner(double lost, bool isViolated) =>
+        Expect(isViolated, new ConnectionsSurvive(), H1Disturbed with
+        {
+            Owners = [.. Owners(0, 5, "h1"), .. Owners(5, 20, "h2")],
+            Losses = [new LostConnection(At(6), At(lost), Vip, "h2", "ConnectionReset")],
+        });
+
+    [Theory]
     [InlineData(2.0, true)]
     [InlineData(4.6, false)]
     [InlineData(10.8, false)]
