@@ -1,4 +1,4 @@
 namespace HaActors.Bench;
 
-/// <summary>The bench cannot go on, or what it measured is not valid. The message is for the person at the terminal.</summary>
+/// <summary>Thrown when a benchmark cannot continue or its measurement is invalid. The message is shown to the user.</summary>
 internal sealed class BenchException(string message) : Exception(message);

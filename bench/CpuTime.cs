@@ -12,7 +12,7 @@ internal static class CpuTime
     public static TimeSpan Of(int pid)
     {
         var stat = File.ReadAllText($"/proc/{pid}/stat");
-        // The second field is the program's name in parentheses and may contain anything, so counting starts behind it.
+        // The second field is the program's name in parentheses and may contain anything, so counting starts after it.
         var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
         long Field(int number) => long.Parse(fields[number - 3], CultureInfo.InvariantCulture);
         return TimeSpan.FromSeconds((Field(UserField) + Field(SystemField)) / TicksPerSecond);

@@ -8,20 +8,20 @@ internal static class Machine
 {
     private const int IdleField = 4;        // of /proc/stat's first line, proc_stat(5), its name being field 0
     private const int WaitingField = 5;
-    private const double CalmShare = 0.95;  // of all processors
+    private const double MinIdleShare = 0.95;  // of all processors
 
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Waits until hardly anything runs: the compiler that has just built the programs works on for some seconds.</summary>
-    public static void AwaitCalm()
+    /// <summary>Waits until the machine is nearly idle. The compiler stays busy for a few seconds after building the programs.</summary>
+    public static void WaitUntilIdle()
     {
         var start = Stopwatch.GetTimestamp();
-        for (var (before, idle) = Ticks(); Stopwatch.GetElapsedTime(start) < Limit;)
+        for (var (before, idle) = Ticks(); Stopwatch.GetElapsedTime(start) < WaitTimeout;)
         {
-            Thread.Sleep(Look);
+            Thread.Sleep(SampleInterval);
             var (now, idleNow) = Ticks();
-            if (idleNow - idle >= CalmShare * (now - before))
+            if (idleNow - idle >= MinIdleShare * (now - before))
                 return;
             (before, idle) = (now, idleNow);
         }

@@ -2,11 +2,11 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Bench;
 
-/// <summary>What the nodes of a bench have logged, which would go with their lab.</summary>
+/// <summary>Saves the logs of a benchmark's nodes, which would otherwise be deleted with the lab.</summary>
 internal static class NodeLogs
 {
-    /// <summary>Copies it to <c>artifacts/bench/NAME</c>.</summary>
-    public static void Keep(string name)
+    /// <summary>Copies the logs to <c>artifacts/bench/NAME</c>.</summary>
+    public static void Save(string name)
     {
         if (!Directory.Exists(LabNetwork.StateFolder))
             return;

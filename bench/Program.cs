@@ -12,11 +12,11 @@ using HaActors.Lab.Network;
 
 var programs = Path.GetFullPath(Path.Combine("artifacts", "bin"));
 
-// serve-proxy is the contender's own process, started by the bench; it is not for people, so the usage leaves it out.
+// serve-proxy is an internal command that the benchmark runs as the contender's process, so the usage text omits it.
 try
 {
     if (args is ["proxy" or "failover" or "idle" or "site" or "pool" or "health", ..])
-        Machine.AwaitCalm();
+        Machine.WaitUntilIdle();
     switch (args)
     {
         case ["proxy", .. string[] options]:

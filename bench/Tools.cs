@@ -6,10 +6,12 @@ namespace HaActors.Bench;
 /// <summary>Other programs that the bench starts.</summary>
 internal static class Tools
 {
-    private const int DescriptorsOfItsOwn = 500;
+    private const int ReservedDescriptors = 500;
 
-    /// <summary>Makes sure that a program is there: installs its Debian package if we are root, otherwise says what to install.</summary>
-    public static void Need(string program, string package)
+    /// <summary>
+    /// Ensures that a program is installed. As root, installs its Debian package; otherwise reports which package is needed.
+    /// </summary>
+    public static void EnsureInstalled(string program, string package)
     {
         if (Find(program) is not null)
             return;
@@ -33,7 +35,7 @@ internal static class Tools
         return output;
     }
 
-    /// <summary>Starts a program with its streams connected to ours; it ends with us at the latest.</summary>
+    /// <summary>Starts a program with redirected streams. It is killed when this process exits.</summary>
     public static Process Start(string program, params string[] arguments)
     {
         var process = Process.Start(new ProcessStartInfo(program, arguments)
@@ -46,19 +48,22 @@ internal static class Tools
         return process;
     }
 
-    /// <summary>Starts a program on some processors.</summary>
-    /// <param name="processors">As taskset(1) takes them.</param>
+    /// <summary>Starts a program on the given CPUs.</summary>
+    /// <param name="processors">A CPU list in taskset(1) syntax.</param>
     public static Process StartOn(string processors, params string[] command) => Start("taskset", ["-c", processors, .. command]);
 
-    /// <summary>Connections of both sides together that a proxy may have here: each takes a descriptor, and it needs some for itself.</summary>
-    public static int MostConnections()
+    /// <summary>
+    /// Returns the total client and server connections that a proxy can have. Each uses a descriptor, and some are reserved for the proxy
+    /// itself.
+    /// </summary>
+    public static int MaxConnections()
     {
         var line = File.ReadLines("/proc/self/limits").First(each => each.StartsWith("Max open files", StringComparison.Ordinal));
         var hard = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[4];
-        return Math.Min(hard == "unlimited" ? int.MaxValue : int.Parse(hard, CultureInfo.InvariantCulture), 60_000) - DescriptorsOfItsOwn;
+        return Math.Min(hard == "unlimited" ? int.MaxValue : int.Parse(hard, CultureInfo.InvariantCulture), 60_000) - ReservedDescriptors;
     }
 
-    /// <summary>Ends a program that may have ended by itself.</summary>
+    /// <summary>Kills a program unless it has already exited.</summary>
     public static void Stop(Process process)
     {
         try
@@ -68,7 +73,7 @@ internal static class Tools
         }
         catch (InvalidOperationException)
         {
-            // It has ended and is disposed of.
+            // The process has exited and been disposed.
         }
     }
 

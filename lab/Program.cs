@@ -9,21 +9,21 @@ namespace HaActors.Lab;
 /// <summary>The lab: <c>./ha lab [SCENARIO] [--keep]</c>, <c>./ha lab explore</c>, <c>./ha lab down</c>.</summary>
 internal static class Program
 {
-    private static readonly Dictionary<string, (string Summary, int Nodes, int Addresses, bool TwoNetworks, Action<StoryTeller, LabSite> Tell)> Scenarios = new()
+    private static readonly Dictionary<string, (string Summary, int Nodes, int Addresses, bool TwoNetworks, Action<ScenarioReporter, LabSite> Tell)> Scenarios = new()
     {
-        ["three-nodes"] = ("spread, requests, a cut cable, SIGKILL, SIGTERM, and back (the default)", 3, 6, false, ThreeNodes.Tell),
-        ["two-nodes"] = ("either of two dies and comes back, then their cluster's port is cut", TwoNodes.Nodes, TwoNodes.Addresses, false, TwoNodes.Tell),
-        ["host-loss"] = ("a cut cable, ten times", 3, 6, false, HostLoss.Tell),
-        ["five-nodes"] = ("moves in chains, three crashes, a restart of every node, under 200 connections", FiveNodes.Nodes, FiveNodes.Addresses, false, FiveNodes.Tell),
-        ["rolling-restart"] = ("every node restarted, by drain and by SIGTERM, twice", FiveNodes.Nodes, FiveNodes.Addresses, false, RollingRestart.Tell),
-        ["upgrade"] = ("a site of an earlier version moves to this one, node by node", Upgrade.Nodes, Upgrade.Addresses, false, Upgrade.Tell),
-        ["migration"] = ("a pair of keepalived or ucarp is replaced machine by machine, and comes back", Migration.Nodes, Migration.Addresses, false, Migration.Tell),
-        ["deaths"] = ("the old or the new owner is killed in the middle of a planned move, twenty times", Deaths.Nodes, Deaths.Addresses, false, Deaths.Tell),
-        ["partitions"] = ("the network breaks in parts and heals, in three ways", Partitions.Nodes, Partitions.Addresses, true, Partitions.Tell),
-        ["cold-start"] = ("all nodes at once ten times, random subsets in random order, halves apart", ColdStart.Nodes, ColdStart.Addresses, false, ColdStart.Tell),
-        ["pool"] = ("one address that all nodes serve, under 300 connections: deaths, a cut cable, drains, restarts", Pool.Nodes, Pool.Addresses, false, Pool.Tell),
-        ["flood"] = ("one client connects as often as it can while 50 others work", Flood.Nodes, Flood.Addresses, false, Flood.Tell),
-        ["chaos"] = ("loss, jitter, cuts in one direction, partitions and stepped clocks: who answers for an address, and for how long two do", Chaos.Nodes, Chaos.Addresses, false, Chaos.Tell),
+        ["three-nodes"] = ("spread, requests, a cut cable, SIGKILL, SIGTERM, and back (the default)", 3, 6, false, ThreeNodes.Run),
+        ["two-nodes"] = ("either of two dies and comes back, then their cluster's port is cut", TwoNodes.Nodes, TwoNodes.Addresses, false, TwoNodes.Run),
+        ["host-loss"] = ("a cut cable, ten times", 3, 6, false, HostLoss.Run),
+        ["five-nodes"] = ("moves in chains, three crashes, a restart of every node, under 200 connections", FiveNodes.Nodes, FiveNodes.Addresses, false, FiveNodes.Run),
+        ["rolling-restart"] = ("every node restarted, by drain and by SIGTERM, twice", FiveNodes.Nodes, FiveNodes.Addresses, false, RollingRestart.Run),
+        ["upgrade"] = ("a site of an earlier version moves to this one, node by node", Upgrade.Nodes, Upgrade.Addresses, false, Upgrade.Run),
+        ["migration"] = ("a pair of keepalived or ucarp is replaced machine by machine, and comes back", Migration.Nodes, Migration.Addresses, false, Migration.Run),
+        ["deaths"] = ("the old or the new owner is killed in the middle of a planned move, twenty times", CrashDuringMove.Nodes, CrashDuringMove.Addresses, false, CrashDuringMove.Run),
+        ["partitions"] = ("the network breaks in parts and heals, in three ways", Partitions.Nodes, Partitions.Addresses, true, Partitions.Run),
+        ["cold-start"] = ("all nodes at once ten times, random subsets in random order, halves apart", ColdStart.Nodes, ColdStart.Addresses, false, ColdStart.Run),
+        ["pool"] = ("one address that all nodes serve, under 300 connections: deaths, a cut cable, drains, restarts", Pool.Nodes, Pool.Addresses, false, Pool.Run),
+        ["flood"] = ("one client connects as often as it can while 50 others work", Flood.Nodes, Flood.Addresses, false, Flood.Run),
+        ["chaos"] = ("loss, jitter, cuts in one direction, partitions and stepped clocks: who answers for an address, and for how long two do", Chaos.Nodes, Chaos.Addresses, false, Chaos.Run),
     };
 
     private static int Main(string[] args)
@@ -37,10 +37,10 @@ internal static class Program
         var keep = new Option<bool>("--keep") { Description = "leave the lab running and say how to look around" };
         var from = new Option<string>("--from") { Description = "upgrade: the commit of the earlier version; ./ha builds it", DefaultValueFactory = _ => "" };
         var root = new RootCommand("Nodes and a client in network namespaces, and a story that is measured.") { scenario, keep, from };
-        root.SetAction(parsed => Guarded(() => Play(parsed.GetValue(scenario)!, parsed.GetValue(keep), parsed.GetValue(from)!)));
+        root.SetAction(parsed => ReportErrors(() => RunScenario(parsed.GetValue(scenario)!, parsed.GetValue(keep), parsed.GetValue(from)!)));
 
         var down = new Command("down", "removes every trace of a lab, also of one that crashed");
-        down.SetAction(_ => Guarded(() =>
+        down.SetAction(_ => ReportErrors(() =>
         {
             LabNetwork.Remove();
             return 0;
@@ -48,7 +48,7 @@ internal static class Program
         root.Add(down);
 
         var explore = new ExploreCommand();
-        explore.SetAction(parsed => Guarded(() => explore.Run(parsed, Artifacts())));
+        explore.SetAction(parsed => ReportErrors(() => explore.Run(parsed, Artifacts())));
         root.Add(explore);
 
         var host = new Argument<string>("host");
@@ -60,14 +60,14 @@ internal static class Program
         return root.Parse(args).Invoke();
     }
 
-    private static int Play(string scenario, bool keep, string earlier)
+    private static int RunScenario(string scenario, bool keep, string earlier)
     {
-        LabNetwork.DemandRoot();
+        LabNetwork.EnsureRoot();
         var programs = Path.Combine(Artifacts(), "bin");
         if (scenario == "upgrade" && earlier.Length == 0)
             throw new LabException("of which version? ./ha lab upgrade builds it");
-        var story = new StoryTeller();
-        // Only a lab of our own is removed at the end, not one that was there already.
+        var reporter = new ScenarioReporter();
+        // Remove the lab at the end only if this run created it.
         var removed = 1;
         void Remove()
         {
@@ -77,32 +77,32 @@ internal static class Program
 
         Console.CancelKeyPress += (_, _) => Remove();
         AppDomain.CurrentDomain.ProcessExit += (_, _) => Remove();
-        LabNetwork.DemandNone();
+        LabNetwork.EnsureNoLabExists();
         removed = 0;
         using var site = LabSite.Create(
             programs, Scenarios[scenario].Nodes, Scenarios[scenario].Addresses, Scenarios[scenario].TwoNetworks);
         site.EarlierPrograms = Path.GetFullPath(Path.Combine(programs, "..", "earlier", earlier, "bin"));
         try
         {
-            Scenarios[scenario].Tell(story, site);
+            Scenarios[scenario].Tell(reporter, site);
         }
         catch (LabException e)
         {
-            story.Check(false, e.Message);
+            reporter.Check(false, e.Message);
         }
 
-        var held = story.End(ProcessorShare.Of(site.Nodes.SelectMany(node => LabNetwork.Processes(node.Name)).Append(Environment.ProcessId)));
-        if (!held)
+        var passed = reporter.End(CpuSchedulingStats.Of(site.Nodes.SelectMany(node => LabNetwork.Processes(node.Name)).Append(Environment.ProcessId)));
+        if (!passed)
             PrintLogs(site);
 
         if (keep)
             PrintGuide(site);
 
         Remove();
-        return held ? 0 : 1;
+        return passed ? 0 : 1;
     }
 
-    /// <summary>The folder that this program was published or built into, at any depth.</summary>
+    /// <summary>Finds the artifacts folder that contains this program, at any depth.</summary>
     private static string Artifacts()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
@@ -111,7 +111,7 @@ internal static class Program
         return folder?.FullName ?? throw new LabException($"{AppContext.BaseDirectory} is not inside a folder named artifacts: run ./ha lab");
     }
 
-    private static int Guarded(Func<int> action)
+    private static int ReportErrors(Func<int> action)
     {
         try
         {

@@ -4,27 +4,27 @@ using HaActors.Lab.Network;
 namespace HaActors.Bench.Failover;
 
 /// <summary>
-/// How long clients are without service when the owner of an address is lost, and when it comes back, beside keepalived and ucarp on the same
-/// segment: 1-ms pings, a loop of TCP connections and one long stream, worst of all trials.
+/// Measures the client outage when the owner of an address fails and when it returns, compared with keepalived and ucarp on the same
+/// segment. Uses 1 ms pings, a loop of TCP connections and one long-lived stream, and reports the worst trial.
 /// </summary>
-/// <param name="programs">Folder of haactors and pbm.</param>
-/// <param name="only">Part of the name of a loss or a contender, to measure no other; empty: all.</param>
+/// <param name="programs">The folder that contains haactors and pbm.</param>
+/// <param name="only">Runs only the failures or contenders whose name contains this text; empty for all.</param>
 internal sealed class FailoverBench(string programs, int trials, string only)
 {
-    private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(90);
 
-    // A stopping node waits for its connections, but only so long (shutdown-timeout): those of a client that ends them by then must not break.
-    private static readonly TimeSpan ShortLife = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Calm = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(5);
+    // A stopping node waits for its connections up to shutdown-timeout. Connections that the client closes within that time must not break.
+    private static readonly TimeSpan ShortConnectionLifetime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StableTime = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The best host of every contender; each loss is its loss.</summary>
-    private static readonly string Best = Segment.Hosts[0];
+    /// <summary>The host that every contender prefers, and the one that fails in each trial.</summary>
+    private static readonly string PreferredHost = Segment.Hosts[0];
 
     private readonly long _start = Stopwatch.GetTimestamp();
 
-    /// <summary>One contender, and what is done to its owner in each of its trials.</summary>
-    /// <param name="Restore">Undoes the loss; the address comes back, which is measured as well.</param>
+    /// <summary>One contender and the failure applied to its owner in each trial.</summary>
+    /// <param name="Restore">Undoes the failure. The address then moves back, which is also measured.</param>
     private sealed record Series(string Loss, string Contender, Func<Router> Make, Action<Router> Lose, Action<Router> Restore);
 
     /// <summary>Reads <c>--trials N</c>, 1-1000, default 10, and <c>--only TEXT</c>.</summary>
@@ -54,8 +54,8 @@ internal sealed class FailoverBench(string programs, int trials, string only)
     {
         if (!Environment.IsPrivilegedProcess)
             throw new BenchException("the hosts are network namespaces: run it as root");
-        Tools.Need("keepalived", "keepalived");
-        Tools.Need("ucarp", "ucarp");
+        Tools.EnsureInstalled("keepalived", "keepalived");
+        Tools.EnsureInstalled("ucarp", "ucarp");
         List<Trial> results = [];
         List<string> unfinished = [];
         try
@@ -72,7 +72,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
                 {
                     Console.Error.WriteLine($"bench: {error.Message}");
                     unfinished.Add(error.Message);
-                    NodeLogs.Keep($"failover-{unfinished.Count}");
+                    NodeLogs.Save($"failover-{unfinished.Count}");
                 }
             }
         }
@@ -81,9 +81,9 @@ internal sealed class FailoverBench(string programs, int trials, string only)
             LabNetwork.Remove();
         }
 
-        var held = FailoverReport.Print(results, trials, unfinished);
+        var passed = FailoverReport.Print(results, trials, unfinished);
         Console.WriteLine(FormattableString.Invariant($"{Stopwatch.GetElapsedTime(_start).TotalMinutes:0.0} minutes; load {LoadNow} at the end"));
-        return held ? 0 : 1;
+        return passed ? 0 : 1;
     }
 
     private static string LoadNow => File.ReadAllText("/proc/loadavg").Split(' ')[0];
@@ -103,21 +103,21 @@ internal sealed class FailoverBench(string programs, int trials, string only)
         foreach ((var name, var make) in contenders)
         {
             Series Of(string loss, Action<Router> lose, Action<Router> restore) => new(loss, name, () => make(name), lose, restore);
-            yield return Of("host loss", _ => LabNetwork.SetCable(Best, plugged: false), _ => LabNetwork.SetCable(Best, plugged: true));
-            yield return Of("SIGKILL", router => router.Kill(Best), Restart);
-            yield return Of("SIGTERM", router => router.Stop(Best), Restart);
+            yield return Of("host loss", _ => LabNetwork.SetCable(PreferredHost, plugged: false), _ => LabNetwork.SetCable(PreferredHost, plugged: true));
+            yield return Of("SIGKILL", router => router.Kill(PreferredHost), Restart);
+            yield return Of("SIGTERM", router => router.Stop(PreferredHost), Restart);
             if (name != FailoverReport.Default)
                 continue;
-            yield return Of("planned move", router => ((HaActorsRouter)router).Move(Segment.Hosts[1]), router => ((HaActorsRouter)router).Move(Best));
-            yield return Of("drain", router => ((HaActorsRouter)router).Drain(Best), router => ((HaActorsRouter)router).Undrain(Best));
+            yield return Of("planned move", router => ((HaActorsRouter)router).Move(Segment.Hosts[1]), router => ((HaActorsRouter)router).Move(PreferredHost));
+            yield return Of("drain", router => ((HaActorsRouter)router).Drain(PreferredHost), router => ((HaActorsRouter)router).Undrain(PreferredHost));
         }
     }
 
     private static void Restart(Router router)
     {
-        // What a killed keepalived or ucarp leaves behind is what an operator would have to clean up, too.
-        Shell.Try("ip", "-n", LabNetwork.Namespace(Best), "addr", "del", $"{Segment.Address}/24", "dev", "eth0");
-        router.Start(Best);
+        // A killed keepalived or ucarp leaves the address behind, which an operator would also have to remove.
+        Shell.Try("ip", "-n", LabNetwork.Namespace(PreferredHost), "addr", "del", $"{Segment.Address}/24", "dev", "eth0");
+        router.Start(PreferredHost);
     }
 
     private void Measure(IEnumerable<Series> contender, List<Trial> results)
@@ -126,52 +126,52 @@ internal sealed class FailoverBench(string programs, int trials, string only)
         LabNetwork.Remove();
         var servers = Segment.Create(hostsServe: !first.Contender.StartsWith("haactors", StringComparison.Ordinal));
         using var router = first.Make();
-        using AddressWatch watch = new(Segment.Hosts, Segment.Address);
+        using AddressOwnerMonitor monitor = new(Segment.Hosts, Segment.Address);
         foreach (var host in Segment.Hosts)
             router.Start(host);
 
-        if (!SpinWait.SpinUntil(() => router.IsSettled, SettleLimit))
-            throw new BenchException($"{router.Name} did not start within {SettleLimit.TotalSeconds} s");
-        router.Prefer(Best);
+        if (!SpinWait.SpinUntil(() => router.IsSettled, SettleTimeout))
+            throw new BenchException($"{router.Name} did not start within {SettleTimeout.TotalSeconds} s");
+        router.Prefer(PreferredHost);
         foreach (var series in contender)
         {
             for (var number = 1; number <= trials; number++)
             {
-                Settle(router, watch);
-                var lost = Trial.Run(series.Loss, router, number, watch, Best, series.Loss == "SIGTERM" ? ShortLife : null, () => series.Lose(router),
-                    () => Segment.Hosts.Any(host => host != Best && watch.Has(host)));
-                var successor = Segment.Hosts.FirstOrDefault(host => host != Best && watch.Has(host)) ?? Segment.Hosts[1];
-                Take(lost, router.Account(successor));
-                Take(Trial.Run(FailoverReport.Back + series.Loss, router, number, watch, successor, null, () => series.Restore(router), () => watch.Owner() == Best), "");
+                Settle(router, monitor);
+                var lost = Trial.Run(series.Loss, router, number, monitor, PreferredHost, series.Loss == "SIGTERM" ? ShortConnectionLifetime : null, () => series.Lose(router),
+                    () => Segment.Hosts.Any(host => host != PreferredHost && monitor.Has(host)));
+                var successor = Segment.Hosts.FirstOrDefault(host => host != PreferredHost && monitor.Has(host)) ?? Segment.Hosts[1];
+                Record(lost, router.DescribeLastTakeover(successor));
+                Record(Trial.Run(FailoverReport.RecoveryPrefix + series.Loss, router, number, monitor, successor, null, () => series.Restore(router), () => monitor.Owner() == PreferredHost), "");
             }
         }
 
         foreach (var server in servers)
             server.Dispose();
 
-        void Take(Trial trial, string account)
+        void Record(Trial trial, string takeoverEvent)
         {
             results.Add(trial);
             Console.Error.WriteLine(FormattableString.Invariant(
-                $"bench: {Stopwatch.GetElapsedTime(_start).TotalSeconds,5:0} s: {trial.Contender}, {trial.Loss}, {trial.Number} of {trials}: ping {trial.Outage(trial.Ping):0} ms, {trial.Ping.Lost} lost, connect {trial.Outage(trial.Connect):0} ms, {trial.Connect.Lost} lost ({trial.Accept.Lost} not accepted), stream {trial.Outage(trial.Stream):0} ms, {trial.Stream.Lost} broken; {trial.Length.TotalSeconds:0.0} s; load {LoadNow} {account}"));
+                $"bench: {Stopwatch.GetElapsedTime(_start).TotalSeconds,5:0} s: {trial.Contender}, {trial.Loss}, {trial.Number} of {trials}: ping {trial.Outage(trial.Ping):0} ms, {trial.Ping.Lost} lost, connect {trial.Outage(trial.Connect):0} ms, {trial.Connect.Lost} lost ({trial.Accept.Lost} not accepted), stream {trial.Outage(trial.Stream):0} ms, {trial.Stream.Lost} broken; {trial.Length.TotalSeconds:0.0} s; load {LoadNow} {takeoverEvent}"));
         }
     }
 
-    /// <summary>Waits until the best host alone has had the address for a while and the others are ready to replace it.</summary>
-    private static void Settle(Router router, AddressWatch watch)
+    /// <summary>Waits until only the preferred host has had the address for a while and the others are ready to take over.</summary>
+    private static void Settle(Router router, AddressOwnerMonitor monitor)
     {
         var start = Stopwatch.GetTimestamp();
         (string? owner, var since) = (null, start);
-        while (Stopwatch.GetElapsedTime(start) < SettleLimit)
+        while (Stopwatch.GetElapsedTime(start) < SettleTimeout)
         {
-            var now = watch.Owner();
+            var now = monitor.Owner();
             if (now != owner)
                 (owner, since) = (now, Stopwatch.GetTimestamp());
-            if (owner == Best && Stopwatch.GetElapsedTime(since) > Calm && router.IsSettled)
+            if (owner == PreferredHost && Stopwatch.GetElapsedTime(since) > StableTime && router.IsSettled)
                 return;
-            Thread.Sleep(Pace);
+            Thread.Sleep(PollInterval);
         }
 
-        throw new BenchException($"{router.Name} did not come to rest within {SettleLimit.TotalSeconds} s: {string.Join(' ', Segment.Hosts.Where(watch.Has))} had the address at the end{router.Explanation}");
+        throw new BenchException($"{router.Name} did not come to rest within {SettleTimeout.TotalSeconds} s: {string.Join(' ', Segment.Hosts.Where(monitor.Has))} had the address at the end{router.Explanation}");
     }
 }

@@ -4,7 +4,7 @@ using HaActors.Lab.Measure;
 
 namespace HaActors.Bench.Failover;
 
-/// <summary>The table and the CSV of the failover bench, and what it was to show (docs: the targets of the design).</summary>
+/// <summary>Prints the table and CSV of the failover benchmark and checks the design targets in the docs.</summary>
 internal static class FailoverReport
 {
     public const string Default = "haactors, default";
@@ -13,8 +13,8 @@ internal static class FailoverReport
     public const string Fast = "haactors, 10 ms";
     public const string FastKeepalived = "keepalived, 10 ms";
 
-    /// <summary>Before the name of a loss: the return of what was lost.</summary>
-    public const string Back = "back after ";
+    /// <summary>Prefixes the name of a failure to name the recovery from it.</summary>
+    public const string RecoveryPrefix = "back after ";
 
     private static readonly string[] Losses = ["host loss", "SIGKILL", "SIGTERM", "planned move", "drain"];
 
@@ -22,17 +22,17 @@ internal static class FailoverReport
     private const double DeathTarget = 35;
     private const double AddressGoneTarget = 2000;  // ms after SIGKILL
 
-    /// <returns>Whether every target was met that the trials say something about.</returns>
-    /// <param name="unfinished">What went wrong, and kept trials from being made.</param>
+    /// <returns>True if every target that the trials measured was met.</returns>
+    /// <param name="unfinished">The errors that prevented trials from running.</param>
     public static bool Print(List<Trial> trials, int each, List<string> unfinished)
     {
         Console.WriteLine();
         Console.WriteLine($"{"",-24}{"",-20}{"ping, ms",16}{"connect, ms",18}{"stream, ms",18}{"lost or broken",26}");
         Console.WriteLine($"{"loss",-24}{"contender",-20}{"worst",9}{"median",7}{"worst",11}{"median",7}{"worst",11}{"median",7}{"pings",10}{"connects",9}{"streams",8}");
-        foreach (var series in trials.GroupBy(trial => (trial.Loss, trial.Contender)).OrderBy(series => Order(series.Key.Loss)))
+        foreach (var series in trials.GroupBy(trial => (trial.Loss, trial.Contender)).OrderBy(series => SortKey(series.Key.Loss)))
         {
             Console.WriteLine(
-                $"{series.Key.Loss,-24}{series.Key.Contender,-20}{Pair(series, trial => trial.Ping),16}{Pair(series, trial => trial.Connect),18}{Pair(series, trial => trial.Stream),18}"
+                $"{series.Key.Loss,-24}{series.Key.Contender,-20}{FormatWorstAndMedian(series, trial => trial.Ping),16}{FormatWorstAndMedian(series, trial => trial.Connect),18}{FormatWorstAndMedian(series, trial => trial.Stream),18}"
                 + $"{series.Sum(trial => trial.Ping.Lost),10}{series.Sum(trial => trial.Connect.Lost),9}{series.Sum(trial => trial.Stream.Lost),8}");
         }
 
@@ -41,11 +41,11 @@ internal static class FailoverReport
         File.WriteAllText(file, Csv(trials));
         Console.WriteLine($"{each} trials of each loss, each followed by a return; an outage that had not ended with its trial counts as the whole trial; every trial is in {file}");
 
-        // The machine of a killed process answers pings until its crash guard has acted, and serves nobody meanwhile.
+        // The machine of a killed process replies to pings until its crash guard acts, but serves no clients meanwhile.
         foreach (var deaths in trials.Where(trial => trial.Loss == "SIGKILL").GroupBy(trial => trial.Contender))
         {
-            double[] taken = [.. deaths.Select(trial => (trial.Taken ?? trial.Length).TotalMilliseconds).Order()];
-            Console.WriteLine($"SIGKILL, {deaths.Key}: another machine had the address after {Text(taken[^1])} at worst, median {Text(taken[taken.Length / 2])}");
+            double[] taken = [.. deaths.Select(trial => (trial.TakenOverAfter ?? trial.Length).TotalMilliseconds).Order()];
+            Console.WriteLine($"SIGKILL, {deaths.Key}: another machine had the address after {FormatMilliseconds(taken[^1])} at worst, median {FormatMilliseconds(taken[taken.Length / 2])}");
         }
 
         Console.WriteLine();
@@ -56,9 +56,9 @@ internal static class FailoverReport
         List<string> missed = [.. unfinished, .. targets.Where(target => target.Held is false).Select(target => target.Claim)];
         Console.WriteLine($"{missed.Count} missed{(missed.Count == 0 ? "" : ":")}");
         missed.ForEach(claim => Console.WriteLine($"MISSED  {claim}"));
-        var unseen = targets.Count(target => target.Held is null);
-        if (unseen > 0)
-            Console.WriteLine($"{unseen} of {targets.Count} targets not looked at");
+        var unmeasured = targets.Count(target => target.Held is null);
+        if (unmeasured > 0)
+            Console.WriteLine($"{unmeasured} of {targets.Count} targets not looked at");
         return missed.Count == 0;
     }
 
@@ -68,21 +68,21 @@ internal static class FailoverReport
         foreach (var contender in new[] { Default, Vrrp2, Carp })
         {
             ours = Worst(trials, "host loss", contender, trial => trial.Outage(trial.Ping));
-            yield return ($"host loss, {contender}: longest client gap {Text(ours)}, target {HostLossTarget:0} ms", Within(ours, HostLossTarget));
+            yield return ($"host loss, {contender}: longest client gap {FormatMilliseconds(ours)}, target {HostLossTarget:0} ms", Within(ours, HostLossTarget));
             ours = Worst(trials, "SIGKILL", contender, trial => trial.Outage(trial.Ping));
-            yield return ($"SIGKILL, {contender}: longest client gap {Text(ours)}, target {DeathTarget:0} ms", Within(ours, DeathTarget));
+            yield return ($"SIGKILL, {contender}: longest client gap {FormatMilliseconds(ours)}, target {DeathTarget:0} ms", Within(ours, DeathTarget));
         }
 
         var theirs = Worst(trials, "host loss", FastKeepalived, trial => trial.Outage(trial.Ping));
         ours = Worst(trials, "host loss", Fast, trial => trial.Outage(trial.Ping));
-        yield return ($"host loss, 10 ms adverts: {Text(ours)}, target keepalived's own {Text(theirs)}", Within(ours, theirs));
+        yield return ($"host loss, 10 ms adverts: {FormatMilliseconds(ours)}, target keepalived's own {FormatMilliseconds(theirs)}", Within(ours, theirs));
         ours = Worst(trials, "SIGKILL", Fast, trial => trial.Outage(trial.Ping));
-        yield return ($"SIGKILL, 10 ms adverts: {Text(ours)}, target keepalived's host loss {Text(theirs)}", Within(ours, theirs));
+        yield return ($"SIGKILL, 10 ms adverts: {FormatMilliseconds(ours)}, target keepalived's host loss {FormatMilliseconds(theirs)}", Within(ours, theirs));
         foreach (var contender in new[] { Default, Fast })
         {
-            var gone = Worst(trials, "SIGKILL", contender, trial => trial.Gone?.TotalMilliseconds ?? double.PositiveInfinity);
-            yield return ($"SIGKILL, {contender}: its address gone from its interface after {Text(gone)}, target {AddressGoneTarget:0} ms", Within(gone, AddressGoneTarget));
-            foreach (var loss in Losses.Skip(2).Concat(Losses.Select(loss => Back + loss)))
+            var gone = Worst(trials, "SIGKILL", contender, trial => trial.RemovedAfter?.TotalMilliseconds ?? double.PositiveInfinity);
+            yield return ($"SIGKILL, {contender}: its address gone from its interface after {FormatMilliseconds(gone)}, target {AddressGoneTarget:0} ms", Within(gone, AddressGoneTarget));
+            foreach (var loss in Losses.Skip(2).Concat(Losses.Select(loss => RecoveryPrefix + loss)))
             {
                 List<Trial> moves = [.. trials.Where(trial => trial.Loss == loss && trial.Contender == contender)];
                 if (moves.Count == 0 && contender == Fast && (loss.EndsWith("move", StringComparison.Ordinal) || loss.EndsWith("drain", StringComparison.Ordinal)))
@@ -99,16 +99,16 @@ internal static class FailoverReport
     private static double? Worst(List<Trial> trials, string loss, string contender, Func<Trial, double> value) =>
         trials.Where(trial => trial.Loss == loss && trial.Contender == contender).Select(value).Cast<double?>().Max();
 
-    private static string Text(double? milliseconds) => milliseconds is { } value ? string.Create(CultureInfo.InvariantCulture, $"{value:0} ms") : "(not measured)";
+    private static string FormatMilliseconds(double? milliseconds) => milliseconds is { } value ? string.Create(CultureInfo.InvariantCulture, $"{value:0} ms") : "(not measured)";
 
-    private static string Pair(IEnumerable<Trial> series, Func<Trial, Gap> gap)
+    private static string FormatWorstAndMedian(IEnumerable<Trial> series, Func<Trial, Gap> gap)
     {
         double[] outages = [.. series.Select(trial => trial.Outage(gap(trial))).Order()];
         return string.Create(CultureInfo.InvariantCulture, $"{outages[^1]:0}{outages[outages.Length / 2],7:0}");
     }
 
-    private static int Order(string loss) =>
-        loss.StartsWith(Back, StringComparison.Ordinal) ? Losses.Length + Order(loss[Back.Length..]) : Array.IndexOf(Losses, loss);
+    private static int SortKey(string loss) =>
+        loss.StartsWith(RecoveryPrefix, StringComparison.Ordinal) ? Losses.Length + SortKey(loss[RecoveryPrefix.Length..]) : Array.IndexOf(Losses, loss);
 
     private static string Csv(List<Trial> trials)
     {
@@ -117,7 +117,7 @@ internal static class FailoverReport
         {
             csv.Append(CultureInfo.InvariantCulture, $"{trial.Loss},\"{trial.Contender}\",{trial.Number},{trial.Length.TotalMilliseconds:0},")
                 .Append(CultureInfo.InvariantCulture, $"{trial.Outage(trial.Ping):0.0},{trial.Ping.Sent},{trial.Ping.Lost},{trial.Outage(trial.Connect):0.0},{trial.Connect.Sent},{trial.Connect.Lost},{trial.Accept.Lost},")
-                .Append(CultureInfo.InvariantCulture, $"{trial.Outage(trial.Stream):0.0},{trial.Stream.Sent},{trial.Stream.Lost},{trial.Gone?.TotalMilliseconds:0}\n");
+                .Append(CultureInfo.InvariantCulture, $"{trial.Outage(trial.Stream):0.0},{trial.Stream.Sent},{trial.Stream.Lost},{trial.RemovedAfter?.TotalMilliseconds:0}\n");
         }
 
         return csv.ToString();

@@ -3,21 +3,21 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Bench.Failover;
 
-/// <summary>Our own nodes, as one cluster.</summary>
+/// <summary>A cluster of HaActors nodes.</summary>
 internal sealed class HaActorsRouter : Router
 {
     private const int ClusterPort = 4053;
 
     private readonly Dictionary<string, LabNode> _nodes;
 
-    /// <param name="programs">Folder of haactors and pbm.</param>
-    /// <param name="timing">HOCON beside the address and the nodes; empty: the defaults.</param>
+    /// <param name="programs">The folder that contains haactors and pbm.</param>
+    /// <param name="timing">Additional HOCON settings; empty for the defaults.</param>
     public HaActorsRouter(string name, string programs, string timing)
     {
         Name = name;
         var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
         var seeds = string.Join(", ", Segment.Hosts.Select(host => $"\"{Segment.AddressOf(host)}:{ClusterPort}\""));
-        // The same node is lost again and again, which a cluster otherwise takes for a flapping one.
+        // The same node fails repeatedly, which the cluster would otherwise treat as flapping.
         File.WriteAllText(shared, $$"""
             ha {
               placement { flap-threshold = 0 }
@@ -48,17 +48,17 @@ internal sealed class HaActorsRouter : Router
 
     public override void Stop(string host) => _nodes[host].Stop();
 
-    /// <summary>Has an operator move the address to a host, where it stays.</summary>
+    /// <summary>Pins the address to a host with an operator command.</summary>
     public void Move(string host) => Command("vip", "move", "-vip", "web", "-node", host);
 
-    /// <summary>Without it the planner leaves the address where it is, as long as the spread is even.</summary>
+    /// <summary>Without a pin, the planner leaves the address where it is as long as the distribution is even.</summary>
     public override void Prefer(string host) => Move(host);
 
     public void Drain(string host) => Command("node", "drain", "-node", host);
 
     public void Undrain(string host) => Command("node", "undrain", "-node", host);
 
-    public override string Account(string host)
+    public override string DescribeLastTakeover(string host)
     {
         (var status, var output, _) = _nodes[host].Pbm("vip", "explain", "-vip", "web", "-o", "json");
         if (status != 0)
@@ -76,7 +76,7 @@ internal sealed class HaActorsRouter : Router
             node.Dispose();
     }
 
-    // Asked of the host that is never lost.
+    // Runs on the host that never fails.
     private void Command(params string[] words)
     {
         (var status, _, var error) = _nodes[Segment.Hosts[^1]].Pbm(words);

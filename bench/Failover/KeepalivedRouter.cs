@@ -8,7 +8,7 @@ namespace HaActors.Bench.Failover;
 internal sealed class KeepalivedRouter(string name, string globals, string advertInterval) : Router
 {
     private const string Program = "keepalived";
-    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(10);
 
     public override string Name => name;
 
@@ -33,7 +33,7 @@ internal sealed class KeepalivedRouter(string name, string globals, string adver
             }
 
             """);
-        // A killed one leaves them behind, and another process may have its number by now: a new one would take that for itself running.
+        // A killed keepalived leaves its pid files. If the pid has been reused, a new one would conclude that it is already running.
         File.Delete($"{path}.pid");
         File.Delete($"{path}-vrrp.pid");
         Launch(host, Program, "-n", "-l", "-P", "-f", $"{path}.conf", "-p", $"{path}.pid", "-r", $"{path}-vrrp.pid");
@@ -44,7 +44,7 @@ internal sealed class KeepalivedRouter(string name, string globals, string adver
     public override void Stop(string host)
     {
         Signal(host, Program, LabNative.SigTerm);
-        if (!SpinWait.SpinUntil(() => !Processes(host, Program).Any(), StopLimit))
+        if (!SpinWait.SpinUntil(() => !Processes(host, Program).Any(), StopTimeout))
             throw new BenchException($"keepalived of {host} does not end");
     }
 }

@@ -8,28 +8,28 @@ internal abstract class Router : IDisposable
     /// <summary>Name of the contender in reports.</summary>
     public abstract string Name { get; }
 
-    /// <summary>Why the address is where it is, as the programs tell it, each line after a line break; empty: they do not.</summary>
+    /// <summary>The programs' explanation of the current owner, with a line break before each line; empty if they give none.</summary>
     public virtual string Explanation => "";
 
-    /// <summary>Starts, or starts again, the program of one host.</summary>
+    /// <summary>Starts or restarts the program on a host.</summary>
     public abstract void Start(string host);
 
-    /// <summary>Ends the program of a host as a crash would: SIGKILL to all of its processes.</summary>
+    /// <summary>Simulates a crash by sending SIGKILL to all processes of the program on a host.</summary>
     public abstract void Kill(string host);
 
-    /// <summary>Ends the program of a host in order: SIGTERM, and waits for its end.</summary>
+    /// <summary>Sends SIGTERM to the program on a host and waits for it to exit.</summary>
     public abstract void Stop(string host);
 
-    /// <summary>Whether a lost host would now be replaced by the successor that was meant; asked until it is.</summary>
+    /// <summary>True if a failed host would now be replaced by the intended successor. Polled until it is true.</summary>
     public virtual bool IsSettled => true;
 
-    /// <summary>Makes a host the one that gets the address back whenever it can; called once, when all hosts are up.</summary>
+    /// <summary>Makes a host the preferred owner of the address. Called once, when all hosts are up.</summary>
     public virtual void Prefer(string host)
     {
     }
 
-    /// <summary>What a host's program itself says of how it took the address over last, in words; empty: it says nothing.</summary>
-    public virtual string Account(string host) => "";
+    /// <summary>Returns the program's own description of its last takeover on a host; empty if it has none.</summary>
+    public virtual string DescribeLastTakeover(string host) => "";
 
     public virtual void Dispose()
     {
@@ -58,7 +58,7 @@ internal abstract class Router : IDisposable
         }
         catch (IOException)
         {
-            return "";      // ended between the list and the look
+            return "";      // exited after it was listed
         }
     }
 }

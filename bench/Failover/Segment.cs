@@ -4,18 +4,18 @@ using HaActors.Lab.Network;
 namespace HaActors.Bench.Failover;
 
 /// <summary>
-/// The hosts of the bench, on one switch, and the address that floats between them. Each host serves a page at its own port; a server that is
-/// never lost has the same page for contenders that carry the connections themselves.
+/// The benchmark's hosts on one switch, and the VIP that they share. Each host serves a page itself. For contenders that proxy connections,
+/// a server that never fails serves the same page.
 /// </summary>
 internal static class Segment
 {
     public const string Client = "client";
     public const string Address = "10.77.0.101";
 
-    /// <summary>Where clients ask for the page.</summary>
+    /// <summary>The port on which clients request the page.</summary>
     public const int Port = 7000;
 
-    /// <summary>The server that is never lost, at <see cref="Port"/>.</summary>
+    /// <summary>The server that never fails, listening on <see cref="Port"/>.</summary>
     public const string ServerAddress = "10.77.0.3";
 
     private const string Server = "server";
@@ -24,7 +24,7 @@ internal static class Segment
 
     public static string AddressOf(string host) => $"10.77.0.{11 + Array.IndexOf(Hosts, host)}";
 
-    /// <param name="hostsServe">Whether the hosts themselves answer clients.</param>
+    /// <param name="hostsServe">True if the hosts serve clients themselves.</param>
     /// <returns>The servers.</returns>
     public static IReadOnlyList<IDisposable> Create(bool hostsServe)
     {

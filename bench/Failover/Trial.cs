@@ -3,50 +3,50 @@ using HaActors.Lab.Measure;
 
 namespace HaActors.Bench.Failover;
 
-/// <summary>One loss of one contender, as three clients saw it.</summary>
-/// <param name="Loss">What was done to the owner.</param>
-/// <param name="Number">From 1.</param>
-/// <param name="Length">From the loss to the end of the measuring.</param>
-/// <param name="Connect">Requests, each over a connection of its own.</param>
-/// <param name="Accept">Those connections.</param>
-/// <param name="Gone">After which time the former owner's interface no longer had the address; null: it still had it at the end.</param>
-internal sealed record Trial(string Loss, string Contender, int Number, TimeSpan Length, Gap Ping, Gap Connect, Gap Accept, Gap Stream, TimeSpan? Gone)
+/// <summary>One failure of one contender, as three clients observed it.</summary>
+/// <param name="Loss">The failure applied to the owner.</param>
+/// <param name="Number">The 1-based trial number.</param>
+/// <param name="Length">The time from the failure to the end of the measurement.</param>
+/// <param name="Connect">The results of requests, each on its own connection.</param>
+/// <param name="Accept">The connect results of those connections.</param>
+/// <param name="RemovedAfter">The time until the previous owner's interface lost the address; null if it still had it at the end.</param>
+internal sealed record Trial(string Loss, string Contender, int Number, TimeSpan Length, Gap Ping, Gap Connect, Gap Accept, Gap Stream, TimeSpan? RemovedAfter)
 {
-    private static readonly TimeSpan Before = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan After = TimeSpan.FromMilliseconds(500);   // a stream that lost a segment tries again after 200 ms and more
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(2);      // of the looks
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LeadTime = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan TrailTime = TimeSpan.FromMilliseconds(500);   // a stream retransmits a lost segment after 200 ms or more
+    private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>After which time another host got the address; null: none had it alone at the end.</summary>
-    public TimeSpan? Taken { get; private init; }
+    /// <summary>The time until another host got the address; null if no other host was the sole owner at the end.</summary>
+    public TimeSpan? TakenOverAfter { get; private init; }
 
-    /// <summary>How long a client was without service, in ms; one that still is so at the end was for the whole trial.</summary>
-    public double Outage(Gap gap) => (gap.IsOpen ? Length : gap.Longest).TotalMilliseconds;
+    /// <summary>Returns a client's outage in ms. An outage that has not ended counts as the whole trial.</summary>
+    public double Outage(Gap gap) => (gap.IsOngoing ? Length : gap.Longest).TotalMilliseconds;
 
-    /// <summary>Measures while something happens to the owner.</summary>
-    /// <param name="owner">The host that has the address before.</param>
-    /// <param name="happen">Does it; returns when it is done.</param>
-    /// <param name="life">Of the stream's connections; null: to the end.</param>
-    /// <param name="over">Whether the address is where it is to be; the trial ends soon after, or after 20 s.</param>
-    public static Trial Run(string loss, Router router, int number, AddressWatch watch, string owner, TimeSpan? life, Action happen, Func<bool> over)
+    /// <summary>Runs an action on the owner and measures its effect.</summary>
+    /// <param name="owner">The host that has the address beforehand.</param>
+    /// <param name="action">The action, which returns when it is complete.</param>
+    /// <param name="lifetime">The lifetime of the stream's connections; null for unlimited.</param>
+    /// <param name="isDone">Returns true once the address is on the expected host. The trial ends shortly afterwards, or after 20 s.</param>
+    public static Trial Run(string loss, Router router, int number, AddressOwnerMonitor monitor, string owner, TimeSpan? lifetime, Action action, Func<bool> isDone)
     {
-        var ping = PingProbe.Start(Segment.Client, [Segment.Address], hurried: true);
-        var connect = ConnectProbe.Start(Segment.Client, Segment.Address, Segment.Port, ConnectLimit);
-        var stream = StreamProbe.Start(Segment.Client, Segment.Address, Segment.Port, life);
-        Thread.Sleep(Before);
+        var ping = PingProbe.Start(Segment.Client, [Segment.Address], realTime: true);
+        var connect = ConnectProbe.Start(Segment.Client, Segment.Address, Segment.Port, ConnectTimeout);
+        var stream = StreamProbe.Start(Segment.Client, Segment.Address, Segment.Port, lifetime);
+        Thread.Sleep(LeadTime);
         var start = Stopwatch.GetTimestamp();
-        happen();
-        while (!over() && Stopwatch.GetElapsedTime(start) < Limit)
-            Thread.Sleep(Pace);
+        action();
+        while (!isDone() && Stopwatch.GetElapsedTime(start) < TrialTimeout)
+            Thread.Sleep(PollInterval);
 
-        Thread.Sleep(After);
-        TimeSpan? gone = watch.Has(owner) ? null : Stopwatch.GetElapsedTime(start, watch.ChangedAt(owner));
-        TimeSpan? taken = watch.Owner() is { } next && next != owner ? Stopwatch.GetElapsedTime(start, watch.ChangedAt(next)) : null;
+        Thread.Sleep(TrailTime);
+        TimeSpan? gone = monitor.Has(owner) ? null : Stopwatch.GetElapsedTime(start, monitor.ChangedAt(owner));
+        TimeSpan? taken = monitor.Owner() is { } next && next != owner ? Stopwatch.GetElapsedTime(start, monitor.ChangedAt(next)) : null;
         connect.RequestStop();
         stream.RequestStop();
         var length = Stopwatch.GetElapsedTime(start);
         (var accepts, var requests) = connect.Stop();
-        return new Trial(loss, router.Name, number, length, ping.Stop().Single(), requests, accepts, stream.Stop(), gone) { Taken = taken };
+        return new Trial(loss, router.Name, number, length, ping.Stop().Single(), requests, accepts, stream.Stop(), gone) { TakenOverAfter = taken };
     }
 }

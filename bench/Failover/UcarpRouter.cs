@@ -6,7 +6,7 @@ namespace HaActors.Bench.Failover;
 internal sealed class UcarpRouter(string name) : Router
 {
     private const string Program = "ucarp";
-    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(20);
 
     public override string Name => name;
 
@@ -24,7 +24,7 @@ internal sealed class UcarpRouter(string name) : Router
     public override void Stop(string host)
     {
         Signal(host, Program, LabNative.SigTerm);
-        if (!SpinWait.SpinUntil(() => !Processes(host, Program).Any(), StopLimit))
+        if (!SpinWait.SpinUntil(() => !Processes(host, Program).Any(), StopTimeout))
             throw new BenchException($"ucarp of {host} does not end");
     }
 

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace HaActors.Bench.Fuzz;
 
-/// <summary><c>./ha bench fuzz</c>: the parsers under made-up inputs, one after the other.</summary>
+/// <summary><c>./ha bench fuzz</c>: fuzzes each parser in turn.</summary>
 internal sealed class FuzzBench(FuzzTarget[] targets, long inputs, int seed)
 {
     public static readonly FuzzTarget[] All = [.. WireParsers.All, .. HttpParsers.All, .. TextParsers.All];
@@ -40,7 +40,7 @@ internal sealed class FuzzBench(FuzzTarget[] targets, long inputs, int seed)
             var start = Stopwatch.GetTimestamp();
             var fuzzer = new Fuzzer(target, seed);
             var finding = fuzzer.Run(inputs);
-            Console.WriteLine($"{target.Name,-14} {fuzzer.Done,11:N0} inputs  {fuzzer.Ways,7:N0} ways  {Stopwatch.GetElapsedTime(start).TotalSeconds,6:0} s  {finding ?? "nothing found"}");
+            Console.WriteLine($"{target.Name,-14} {fuzzer.Done,11:N0} inputs  {fuzzer.PathCount,7:N0} ways  {Stopwatch.GetElapsedTime(start).TotalSeconds,6:0} s  {finding ?? "nothing found"}");
             if (finding is null)
                 continue;
             found++;

@@ -1,21 +1,25 @@
 namespace HaActors.Bench.Fuzz;
 
-/// <summary>A parser under the fuzzer.</summary>
-/// <param name="Name">One word, for the command line.</param>
-/// <param name="Samples">Valid inputs, from which others are made.</param>
-/// <param name="Words">What the language is made of; put in anywhere.</param>
-/// <param name="Parse">Runs the parser on the input, which it may write to; throws if something is wrong. The result tells inputs apart that go different ways.</param>
-internal sealed record FuzzTarget(string Name, byte[][] Samples, byte[][] Words, FuzzTarget.Parser Parse)
+/// <summary>A parser to fuzz.</summary>
+/// <param name="Name">A one-word name for the command line.</param>
+/// <param name="Samples">Valid inputs, which seed the mutations.</param>
+/// <param name="Tokens">Tokens of the input language, inserted at random positions.</param>
+/// <param name="Parse">
+/// Parses the input, which it may modify, and throws on a bug. The result identifies the code path that the input took.
+/// </param>
+internal sealed record FuzzTarget(string Name, byte[][] Samples, byte[][] Tokens, FuzzTarget.Parser Parse)
 {
-    /// <summary>Makes checksums and lengths of a changed input right again, without which nothing would get past the first check; null: there are none.</summary>
+    /// <summary>
+    /// Fixes the checksums and lengths of a mutated input, so that it gets past the first check. Null if the format has none.
+    /// </summary>
     public Repairer? Repair { get; init; }
 
-    /// <summary>Longest input, bytes.</summary>
-    public int Longest { get; init; } = 4096;
+    /// <summary>The maximum input length in bytes.</summary>
+    public int MaxLength { get; init; } = 4096;
 
     public delegate long Parser(Span<byte> input);
 
-    /// <returns>Length of the input, which stays within its buffer.</returns>
+    /// <returns>The new length of the input, which must fit in the buffer.</returns>
     public delegate int Repairer(Span<byte> buffer, int length);
 
     public override string ToString() => Name;

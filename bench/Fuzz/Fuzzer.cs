@@ -2,36 +2,39 @@ using System.Diagnostics;
 
 namespace HaActors.Bench.Fuzz;
 
-/// <summary>Runs a parser on made-up inputs, the same ones for the same seed, and looks for crashes, hangs and growth.</summary>
+/// <summary>Runs a parser on generated inputs, which are deterministic for a seed, and detects crashes, hangs and memory growth.</summary>
 internal sealed class Fuzzer(FuzzTarget target, int seed)
 {
-    /// <summary>On one input, by the clock and in time of a processor: a thousand times what the slowest needs, on a machine that may have other work.</summary>
-    private static readonly TimeSpan Hang = TimeSpan.FromSeconds(10);
+    /// <summary>
+    /// The limit for one input, in both wall-clock and CPU time: a thousand times what the slowest parser needs, on a possibly busy
+    /// machine.
+    /// </summary>
+    private static readonly TimeSpan HangThreshold = TimeSpan.FromSeconds(10);
 
-    /// <summary>Allocated for one input, bytes: those that build trees of text take a few hundred kB.</summary>
-    private const long MostForOne = 64 * 1024 * 1024;
+    /// <summary>In bytes. Parsers that build trees from text allocate a few hundred kB.</summary>
+    private const long MaxAllocatedPerInput = 64 * 1024 * 1024;
 
-    /// <summary>Still there after the last input, bytes.</summary>
-    private const long MostKept = 64 * 1024 * 1024;
+    /// <summary>The memory that may remain after the last input.</summary>
+    private const long MaxRetainedBytes = 64 * 1024 * 1024;
 
-    private readonly HashSet<long> _ways = [];
-    private readonly byte[] _input = new byte[target.Longest];
-    private readonly byte[] _copy = new byte[target.Longest];
+    private readonly HashSet<long> _paths = [];
+    private readonly byte[] _input = new byte[target.MaxLength];
+    private readonly byte[] _copy = new byte[target.MaxLength];
     private int _length;
     private volatile string? _finding;
     private long _done;
 
-    /// <summary>Inputs that were parsed so far; any thread.</summary>
+    /// <summary>The number of inputs parsed so far. Can be read from any thread.</summary>
     public long Done => Volatile.Read(ref _done);
 
-    /// <summary>Different ways that inputs went.</summary>
-    public int Ways { get; private set; }
+    /// <summary>The number of distinct code paths that the inputs took.</summary>
+    public int PathCount { get; private set; }
 
-    /// <summary>The input under way, or the one that the finding is about.</summary>
+    /// <summary>The current input, or the one that caused the finding.</summary>
     public ReadOnlySpan<byte> Input => _copy.AsSpan(0, _length);
 
-    /// <param name="isAlone">Whether nothing else runs in this process, so that what stays in memory is the parser's.</param>
-    /// <returns>What is wrong, in one sentence; null: nothing was found.</returns>
+    /// <param name="isAlone">True if nothing else runs in this process, so that retained memory can be attributed to the parser.</param>
+    /// <returns>A one-sentence description of the problem; null if none was found.</returns>
     public string? Run(long inputs, bool isAlone = true)
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);
@@ -42,16 +45,16 @@ internal sealed class Fuzzer(FuzzTarget target, int seed)
         {
             if (Done != last)
                 (last, since, used) = (Done, Stopwatch.GetTimestamp(), Environment.CpuUsage.TotalTime);
-            else if (Stopwatch.GetElapsedTime(since) > Hang && Environment.CpuUsage.TotalTime - used > Hang)
-                return $"hangs for {Hang.TotalSeconds:0} s";
+            else if (Stopwatch.GetElapsedTime(since) > HangThreshold && Environment.CpuUsage.TotalTime - used > HangThreshold)
+                return $"hangs for {HangThreshold.TotalSeconds:0} s";
         }
 
-        // What is ours is not the parser's.
-        Ways = _ways.Count;
-        _ways.Clear();
-        _ways.TrimExcess();
-        var kept = GC.GetTotalMemory(forceFullCollection: true) - before;
-        return _finding ?? (isAlone && kept > MostKept ? $"keeps {kept / 1_000_000} MB" : null);
+        // Do not count the fuzzer's own memory against the parser.
+        PathCount = _paths.Count;
+        _paths.Clear();
+        _paths.TrimExcess();
+        var retained = GC.GetTotalMemory(forceFullCollection: true) - before;
+        return _finding ?? (isAlone && retained > MaxRetainedBytes ? $"keeps {retained / 1_000_000} MB" : null);
     }
 
     private void Work(long inputs)
@@ -64,8 +67,8 @@ internal sealed class Fuzzer(FuzzTarget target, int seed)
             var allocated = GC.GetAllocatedBytesForCurrentThread();
             try
             {
-                if (_ways.Add(target.Parse(_input.AsSpan(0, _length))))
-                    mutator.Keep(Input);
+                if (_paths.Add(target.Parse(_input.AsSpan(0, _length))))
+                    mutator.AddToCorpus(Input);
             }
             catch (Exception error)
             {
@@ -73,7 +76,7 @@ internal sealed class Fuzzer(FuzzTarget target, int seed)
             }
 
             allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
-            if (allocated > MostForOne)
+            if (allocated > MaxAllocatedPerInput)
                 _finding ??= $"allocates {allocated / 1_000_000} MB";
             Volatile.Write(ref _done, i + 1);
         }

@@ -4,10 +4,12 @@ using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Bench.Fuzz;
 
-/// <summary>The parsers of HaActors.Net for HTTP: heads of requests and answers, chunked bodies, and what checks read.</summary>
+/// <summary>
+/// Fuzz targets for the HTTP parsers of HaActors.Net: request and response heads, chunked bodies, and health check responses.
+/// </summary>
 internal sealed class HttpParsers
 {
-    private static readonly byte[][] Words =
+    private static readonly byte[][] Tokens =
     [
         .. new[]
         {
@@ -20,10 +22,10 @@ internal sealed class HttpParsers
     private readonly RequestHead _request = new();
     private readonly ResponseHead _response = new();
     private readonly TrailerFields _trailers = new();
-    private readonly byte[] _whole = new byte[Longest + ChunkFilter.Headroom];
-    private readonly byte[] _pieces = new byte[Longest + ChunkFilter.Headroom];
+    private readonly byte[] _whole = new byte[MaxLength + ChunkFilter.Headroom];
+    private readonly byte[] _fragmented = new byte[MaxLength + ChunkFilter.Headroom];
 
-    private const int Longest = 4096;
+    private const int MaxLength = 4096;
 
     public static IEnumerable<FuzzTarget> All
     {
@@ -43,7 +45,7 @@ internal sealed class HttpParsers
     }
 
     private static FuzzTarget Target(string name, FuzzTarget.Parser parse, params string[] samples) =>
-        new(name, [.. samples.Select(Encoding.Latin1.GetBytes)], Words, parse) { Longest = Longest };
+        new(name, [.. samples.Select(Encoding.Latin1.GetBytes)], Tokens, parse) { MaxLength = MaxLength };
 
     private long Request(Span<byte> bytes)
     {
@@ -51,15 +53,15 @@ internal sealed class HttpParsers
         if (error != HeadError.None)
             return (int)error;
         // Each must lie within the head.
-        _request.TryValue(bytes, "host"u8, out var host);
+        _request.TryGetValue(bytes, "host"u8, out var host);
         var read = _request.Line(bytes).Length + _request.Target(bytes).Length + _request.Authority(bytes).Length + _request.Path(bytes).Length
             + _request.Query(bytes).Length + host.Length + Fields(_request, bytes);
-        return 1000 + ((int)_request.Method * 100_000) + ((int)_request.Body * 10_000) + (_request.KeepsAlive ? 5000 : 0) + (_request.AsksUpgrade ? 2500 : 0) + Math.Min(read / 16, 999);
+        return 1000 + ((int)_request.Method * 100_000) + ((int)_request.Body * 10_000) + (_request.KeepsAlive ? 5000 : 0) + (_request.RequestsUpgrade ? 2500 : 0) + Math.Min(read / 16, 999);
     }
 
     private long Response(Span<byte> bytes)
     {
-        var error = _response.Parse(bytes, answersHead: false);
+        var error = _response.Parse(bytes, isHeadResponse: false);
         return error != HeadError.None
             ? (int)error
             : 1000 + (_response.Status / 100 * 100_000L) + ((int)_response.Body * 10_000) + (_response.KeepsAlive ? 5000 : 0) + Math.Min((_response.StatusLine(bytes).Length + Fields(_response, bytes)) / 16, 999);
@@ -73,36 +75,36 @@ internal sealed class HttpParsers
         return bytes[..head.Length].Length + read;
     }
 
-    /// <summary>However a body is cut into pieces, the same must pass.</summary>
+    /// <summary>The output must be the same however the body is fragmented.</summary>
     private long Chunks(Span<byte> bytes)
     {
         var whole = Run(bytes, _whole, bytes.Length);
         foreach (var size in new[] { 1, 7 })
         {
-            if (Run(bytes, _pieces, size) is var pieces && (pieces != whole || !_pieces.AsSpan(0, pieces.Length).SequenceEqual(_whole.AsSpan(0, whole.Length))))
-                throw new InvalidOperationException($"in one piece {whole}, in pieces of {size} {pieces}");
+            if (Run(bytes, _fragmented, size) is var fragmented && (fragmented != whole || !_fragmented.AsSpan(0, fragmented.Length).SequenceEqual(_whole.AsSpan(0, whole.Length))))
+                throw new InvalidOperationException($"in one piece {whole}, in pieces of {size} {fragmented}");
         }
 
         return (whole.IsOver ? 100_000 : whole.IsBad ? 50_000 : 0) + whole.Length;
     }
 
-    /// <summary>What passes goes to the beginning of the memory that is given.</summary>
-    private (int Length, bool IsOver, bool IsBad) Run(ReadOnlySpan<byte> body, Span<byte> passed, int size)
+    /// <summary>Filters a body in fragments of the given size and writes the output to the start of the given buffer.</summary>
+    private (int Length, bool IsOver, bool IsBad) Run(ReadOnlySpan<byte> body, Span<byte> output, int size)
     {
         var filter = new ChunkFilter(decodes: false, _trailers);
         Span<byte> room = new byte[ChunkFilter.Headroom + body.Length];
         var length = 0;
-        for (var at = 0; at < body.Length && !filter.IsOver && !filter.IsBad; at += size)
+        for (var at = 0; at < body.Length && !filter.IsComplete && !filter.IsMalformed; at += size)
         {
-            var piece = body.Slice(at, Math.Min(size, body.Length - at));
-            piece.CopyTo(room[ChunkFilter.Headroom..]);
-            filter.Run(room, ChunkFilter.Headroom, piece.Length, out var start, out var count);
-            room.Slice(start, count).CopyTo(passed[length..]);
+            var fragment = body.Slice(at, Math.Min(size, body.Length - at));
+            fragment.CopyTo(room[ChunkFilter.Headroom..]);
+            filter.Run(room, ChunkFilter.Headroom, fragment.Length, out var start, out var count);
+            room.Slice(start, count).CopyTo(output[length..]);
             length += count;
         }
 
-        // What came before the fault may have passed or not.
-        return (filter.IsBad ? 0 : length, filter.IsOver, filter.IsBad);
+        // The data before an error may or may not have been forwarded.
+        return (filter.IsMalformed ? 0 : length, filter.IsComplete, filter.IsMalformed);
     }
 
     private static long Check(Span<byte> bytes)
@@ -114,7 +116,7 @@ internal sealed class HttpParsers
                 return (int)head.State;
             var body = new HttpBody(bytes[head.Start..head.End], isEmpty: false);
             body.Add(bytes[head.End..]);
-            return 100 + (head.Status * 10) + (body.IsWhole ? 1 : 0) + (body.EndsWithConnection ? 2 : 0);
+            return 100 + (head.Status * 10) + (body.IsComplete ? 1 : 0) + (body.EndsWithConnection ? 2 : 0);
         }
         catch (ProbeFailure)
         {

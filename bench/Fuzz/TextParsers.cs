@@ -10,7 +10,7 @@ using HaActors.PbmProtocol;
 
 namespace HaActors.Bench.Fuzz;
 
-/// <summary>The parsers of HaActors.Host: configurations, the files of other programs, and frames of pbm and of the other nodes.</summary>
+/// <summary>Fuzz targets for the parsers of HaActors.Host: configurations, imported files, pbm frames and peer frames.</summary>
 internal static class TextParsers
 {
     public static IEnumerable<FuzzTarget> All =>
@@ -20,7 +20,7 @@ internal static class TextParsers
             """,
             "ha { node { name = h1, weight = 100 }, vips { web { id = 51, addresses = [\"10.0.0.1/24\", \"::1/64\"] } } }\n",
             "a = ${b} 1\nb = [1, 2] ${?c}\na.\"x y\" : { d += 3 } // e\n\"f\" = \"\\u0041\\n\" # g"),
-        Text("keepalived", bytes => Import(KeepalivedImport.Read, bytes, Nowhere), """
+        Text("keepalived", bytes => Import(KeepalivedImport.Read, bytes, NeutralizeFileNames), """
             { } ! # " vrrp_instance virtual_ipaddress virtual_server real_server priority track_script @main @^main $A= $A ~SEQ( dev eth0 weight -20 TCP_CHECK misc_path
             """,
             "global_defs {\n router_id a\n}\nvrrp_script s {\n script \"/x y\"\n interval 2\n weight -20\n}\nvrrp_instance V {\n state MASTER\n interface eth0\n virtual_router_id 51\n priority 100\n advert_int 1\n"
@@ -42,7 +42,7 @@ internal static class TextParsers
     ];
 
     private static FuzzTarget Text(string name, FuzzTarget.Parser parse, string words, params string[] samples) =>
-        new(name, [.. samples.Select(Encoding.UTF8.GetBytes)], Split(words), parse) { Longest = 1000 };
+        new(name, [.. samples.Select(Encoding.UTF8.GetBytes)], Split(words), parse) { MaxLength = 1000 };
 
     private static byte[][] Split(string words) =>
         [.. words.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).SelectMany(word => new[] { word, $" {word} " }).Append("\n").Select(Encoding.UTF8.GetBytes)];
@@ -53,7 +53,7 @@ internal static class TextParsers
         var lines = Enumerable.Range(1, text.Count(c => c == '\n') + 1).Select(line => $"{line}");
         var errors = new List<ConfigError>();
         var config = new ConfigText(text, [.. lines], []);
-        return ConfigTree.Parse(config, errors) is { } root ? 1000 + Size(root) + RepeatedKeys.Find(config).Count() : WayOf(errors[0].Rule);
+        return ConfigTree.Parse(config, errors) is { } root ? 1000 + Size(root) + RepeatedKeys.Find(config).Count() : PathIdOf(errors[0].Rule);
     }
 
     private static long Size(ConfigValue value) => value switch
@@ -63,27 +63,27 @@ internal static class TextParsers
         _ => 10_000,
     };
 
-    /// <summary>An error without what it quotes.</summary>
-    private static long WayOf(string rule) => -string.GetHashCode(string.Concat(rule.Split('\'').Where((_, part) => part % 2 == 0)).Split(" (line")[0], StringComparison.Ordinal) % 1_000_000L;
+    /// <summary>Hashes an error message without its quoted parts.</summary>
+    private static long PathIdOf(string rule) => -string.GetHashCode(string.Concat(rule.Split('\'').Where((_, part) => part % 2 == 0)).Split(" (line")[0], StringComparison.Ordinal) % 1_000_000L;
 
-    private static long Import(Action<string, string, HoconBlock, Remarks> read, Span<byte> bytes, Func<string, string> change)
+    private static long Import(Action<string, string, HoconBlock, ImportWarnings> read, Span<byte> bytes, Func<string, string> change)
     {
-        var (root, remarks) = (new HoconBlock(), new Remarks());
-        read("fuzz", change(Encoding.UTF8.GetString(bytes)), root.Block("ha"), remarks);
-        using var said = new StringWriter();
-        remarks.Write(said);
-        return (root.ToString().Length / 8 * 1000) + (said.GetStringBuilder().Length / 32);
+        var (root, warnings) = (new HoconBlock(), new ImportWarnings());
+        read("fuzz", change(Encoding.UTF8.GetString(bytes)), root.Block("ha"), warnings);
+        using var output = new StringWriter();
+        warnings.Write(output);
+        return (root.ToString().Length / 8 * 1000) + (output.GetStringBuilder().Length / 32);
     }
 
-    /// <summary>An import reads the files that are named in it; here there must be none of them.</summary>
-    private static string Nowhere(string text)
+    /// <summary>An import reads the files that its input names, so this makes sure that none of them exists.</summary>
+    private static string NeutralizeFileNames(string text)
     {
         var changed = new StringBuilder(text.Length);
-        foreach (var letter in text)
+        foreach (var character in text)
         {
-            if (letter == '/' && (changed.Length == 0 || !char.IsAsciiLetterOrDigit(changed[^1])))
+            if (character == '/' && (changed.Length == 0 || !char.IsAsciiLetterOrDigit(changed[^1])))
                 changed.Append("/nowhere");
-            changed.Append(letter);
+            changed.Append(character);
         }
 
         return changed.ToString().Replace("include", "inclose", StringComparison.OrdinalIgnoreCase);
@@ -96,7 +96,7 @@ internal static class TextParsers
         using var stream = new FrameStream(new MemoryStream(bytes.ToArray()));
         try
         {
-            return stream.ReadAsync(FrameStream.RequestLimit, CancellationToken.None).GetAwaiter().GetResult() switch
+            return stream.ReadAsync(FrameStream.MaxRequestBytes, CancellationToken.None).GetAwaiter().GetResult() switch
             {
                 null => 0,
                 RunCommand run => 1000 + (run.Palette.Length * 100) + run.Arguments.Count,
@@ -114,11 +114,11 @@ internal static class TextParsers
         var (rest, messages) = (new ReadOnlySequence<byte>(bytes.ToArray()), 0);
         try
         {
-            while (PeerFrame.Take(ref rest, longest: 1000) is { } message)
+            while (PeerFrame.TryRead(ref rest, maxLength: 1000) is { } message)
                 messages += 1 + (message.Length > 0 ? 100 : 0);
             return messages;
         }
-        catch (StrangerException)
+        catch (PeerRejectedException)
         {
             return -1 - messages;
         }

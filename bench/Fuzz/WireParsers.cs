@@ -8,21 +8,23 @@ using HaActors.Net.Wire.Hpack;
 
 namespace HaActors.Bench.Fuzz;
 
-/// <summary>The parsers of HaActors.Net for what comes in binary form: adverts, PROXY headers, ClientHello, DNS, header blocks of HTTP/2.</summary>
+/// <summary>
+/// Fuzz targets for the binary parsers of HaActors.Net: adverts, PROXY headers, ClientHello, DNS and HTTP/2 header blocks.
+/// </summary>
 internal static class WireParsers
 {
     private static readonly byte[] Query = DnsMessage.Query(0x1234, "www.example", DnsType.TXT);
 
     public static IEnumerable<FuzzTarget> All =>
     [
-        new("adverts", [.. Frames()], [[224, 0, 0, 18], [0x21, 51], [0x31, 51], [255, 112]], Advert) { Longest = 1600, Repair = RepairFrame },
+        new("adverts", [.. Frames()], [[224, 0, 0, 18], [0x21, 51], [0x31, 51], [255, 112]], Advert) { MaxLength = 1600, Repair = RepairFrame },
         new("proxy", [Latin("PROXY TCP4 10.0.0.1 10.0.0.2 1234 80\r\n"), Latin("PROXY TCP6 fe80::1 2001:db8::2 1 65535\r\n"), Latin("PROXY UNKNOWN\r\n"), Binary(0x11, 12), Binary(0x21, 36)],
-            [Latin("TCP4 "), Latin("\r\n"), Latin("::"), Latin("65536"), Latin("::ffff:1.2.3.4")], Proxy) { Longest = 2300 },
-        new("client-hello", [Hello("www.example"), Hello("a")], [[0, 0], [0xff, 0xff], [0, 0, 0, 5, 0, 3, 0]], ClientHelloName) { Longest = 2048, Repair = RepairHello },
-        new("dns", [Answer(DnsType.TXT, 5, Latin("\u0004text")), Answer(DnsType.A, 4, [10, 0, 0, 1]), Answer(DnsType.CNAME, 2, [0xc0, 12])], [[0xc0, 12], [0xc0, 0xff], [0, 16, 0, 1]], Dns)
+            [Latin("TCP4 "), Latin("\r\n"), Latin("::"), Latin("65536"), Latin("::ffff:1.2.3.4")], Proxy) { MaxLength = 2300 },
+        new("client-hello", [Hello("www.example"), Hello("a")], [[0, 0], [0xff, 0xff], [0, 0, 0, 5, 0, 3, 0]], ClientHelloName) { MaxLength = 2048, Repair = RepairHello },
+        new("dns", [DnsResponse(DnsType.TXT, 5, Latin("\u0004text")), DnsResponse(DnsType.A, 4, [10, 0, 0, 1]), DnsResponse(DnsType.CNAME, 2, [0xc0, 12])], [[0xc0, 12], [0xc0, 0xff], [0, 16, 0, 1]], Dns)
         {
-            Longest = 1500,
-            Repair = RepairAnswer,
+            MaxLength = 1500,
+            Repair = RepairDnsResponse,
         },
         new("hpack", [[0x82, 0x86, 0x84, 0x41, 0x81, 0x1f, 0xbe], [0x3f, 0xe1, 0x1f, 0x40, 1, 97, 2, 98, 99, 0x7e, 0, 0xbf], [0x10, 0x82, 0xff, 0xcf, 0, 0x0f, 0x2f, 1, 97]],
             [[0x20], [0x3f, 0x21], [0x3f, 0xe1, 0x1f], [0xbe], [0x7f, 0], [0xff, 0xff, 0xff, 0xff, 0x7f], [0x40, 0x84, 0xff, 0xff, 0xff, 0xff]], Hpack),
@@ -60,7 +62,7 @@ internal static class WireParsers
         return 10_000 + ((int)vrrp * 10_000) + ((int)older * 1_000_000L) + ((int)carp * 100_000_000L) + Math.Min(advert.Addresses.Length + second.Addresses.Length + third.Digest.Length, 99);
     }
 
-    /// <summary>Lengths and checksums of the IP header and of the message.</summary>
+    /// <summary>Fixes the lengths and checksums of the IP header and the message.</summary>
     private static int RepairFrame(Span<byte> buffer, int length)
     {
         if (!EthernetHeader.TryRead(buffer[..length], out var ethernet))
@@ -94,7 +96,7 @@ internal static class WireParsers
 
     private static long Proxy(Span<byte> bytes)
     {
-        var state = ProxyPreface.Read(bytes, out var length, out var source, out _);
+        var state = ProxyProtocol.Read(bytes, out var length, out var source, out _);
         if (state == PrefaceState.Complete && length > bytes.Length)
             throw new InvalidOperationException($"a header of {length} bytes in {bytes.Length}");
         return ((int)state * 1000) + (source.Family * 10) + (length == 0 ? 0 : 1);
@@ -115,7 +117,7 @@ internal static class WireParsers
     private static long ClientHelloName(Span<byte> bytes)
     {
         var state = ClientHello.Read(bytes, out var name);
-        if (name.Length > ClientHello.LongestName)
+        if (name.Length > ClientHello.MaxNameLength)
             throw new InvalidOperationException($"a name of {name.Length} bytes");
         return ((int)state * 1000) + name.Length;
     }
@@ -127,30 +129,30 @@ internal static class WireParsers
         return length;
     }
 
-    private static byte[] Answer(DnsType type, int size, byte[] data) =>
+    private static byte[] DnsResponse(DnsType type, int size, byte[] data) =>
         [.. Query[..2], 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0, .. Query[12..], 0xc0, 12, .. Word((int)type), 0, 1, 0, 0, 0, 60, .. Word(size), .. data];
 
     private static long Dns(Span<byte> bytes)
     {
-        var way = 0L;
+        var pathId = 0L;
         foreach (var type in new[] { DnsType.TXT, DnsType.A, DnsType.CNAME, DnsType.MX, DnsType.SRV })
         {
             try
             {
                 var answer = DnsMessage.Read(bytes, Query, type);
-                way = (way * 20) + (answer is null ? 0 : 1 + Math.Min(answer.Data.Count, 10));
+                pathId = (pathId * 20) + (answer is null ? 0 : 1 + Math.Min(answer.Data.Count, 10));
             }
             catch (ProbeFailure)
             {
-                way = (way * 20) + 19;
+                pathId = (pathId * 20) + 19;
             }
         }
 
-        return way;
+        return pathId;
     }
 
-    /// <summary>Number and question of the query, without which it is no answer.</summary>
-    private static int RepairAnswer(Span<byte> buffer, int length)
+    /// <summary>Restores the query's id and question, without which the input is not a response to it.</summary>
+    private static int RepairDnsResponse(Span<byte> buffer, int length)
     {
         if (length < Query.Length)
             return length;
@@ -161,28 +163,28 @@ internal static class WireParsers
         return length;
     }
 
-    /// <summary>Twice the same block, as the first one changes what the second one means.</summary>
+    /// <summary>Decodes the block twice, because the first pass changes the dynamic table for the second.</summary>
     private static long Hpack(Span<byte> block)
     {
         var (decoder, fields) = (new HpackDecoder(8192), new FieldCounter());
         var first = decoder.Decode(block, fields);
-        return ((int)first * 100_000) + ((int)decoder.Decode(block, fields) * 10_000) + (fields.Count * 10) + (fields.Longest / 1000);
+        return ((int)first * 100_000) + ((int)decoder.Decode(block, fields) * 10_000) + (fields.Count * 10) + (fields.MaxFieldLength / 1000);
     }
 
-    /// <summary>Wants no more than 500 fields, and writes each again.</summary>
+    /// <summary>Accepts at most 500 fields and re-encodes each one.</summary>
     private sealed class FieldCounter : IFieldSink
     {
         private readonly byte[] _written = new byte[32 * 1024];
 
         public int Count { get; private set; }
 
-        public int Longest { get; private set; }
+        public int MaxFieldLength { get; private set; }
 
-        public bool Take(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+        public bool TryAddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
         {
             if (!HpackEncoder.TryWrite(name, value, _written, out _))
                 throw new InvalidOperationException($"a field of {name.Length} and {value.Length} bytes");
-            Longest = Math.Max(Longest, name.Length + value.Length);
+            MaxFieldLength = Math.Max(MaxFieldLength, name.Length + value.Length);
             return ++Count < 500;
         }
     }

@@ -4,14 +4,14 @@ using System.Net.Sockets;
 namespace HaActors.Bench.Health;
 
 /// <summary>
-/// Ten thousand servers on loopback, each an address of its own on one port, played by one socket. It takes what connections it gets, which says
-/// nothing of the checks: a checker that holds back the last packet of its handshake resets the connection before it is one.
+/// Simulates ten thousand servers with one socket, each on its own loopback address and the same port. Accepted connections do not count
+/// the checks: a checker that withholds the final ACK resets the connection before it is established.
 /// </summary>
 internal sealed class CheckedServers : IDisposable
 {
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly int _count;
-    private volatile bool _isOver;
+    private volatile bool _isDisposed;
 
     public CheckedServers(int count)
     {
@@ -21,24 +21,24 @@ internal sealed class CheckedServers : IDisposable
         new Thread(Serve) { IsBackground = true }.Start();
     }
 
-    /// <summary>The servers; addresses of 127.1.0.0/16 on need no set-up.</summary>
+    /// <summary>The servers' endpoints. Addresses from 127.1.0.0 upwards need no setup.</summary>
     public IPEndPoint[] Endpoints =>
         [.. Enumerable.Range(0, _count).Select(i => new IPEndPoint(new IPAddress([127, (byte)(1 + (i >> 16)), (byte)(i >> 8), (byte)i]), Port))];
 
     public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
 
-    /// <summary>Which of <see cref="Endpoints"/> an address is.</summary>
+    /// <summary>Returns the index of an address in <see cref="Endpoints"/>.</summary>
     public static int IndexOf(ReadOnlySpan<byte> address) => ((address[1] - 1) << 16) | (address[2] << 8) | address[3];
 
     public void Dispose()
     {
-        _isOver = true;
+        _isDisposed = true;
         _listener.Dispose();
     }
 
     private void Serve()
     {
-        while (!_isOver)
+        while (!_isDisposed)
         {
             try
             {

@@ -8,7 +8,7 @@ namespace HaActors.Bench.Health;
 internal sealed class Checker : IDisposable
 {
     private const int ServersPerBackend = 100;
-    private const int MostErrors = 2000;
+    private const int MaxErrorLength = 2000;
 
     private readonly Process _process;
     private string _errors = "";
@@ -17,17 +17,17 @@ internal sealed class Checker : IDisposable
     {
         Name = name;
         _process = Environment.ProcessorCount > 1 ? Tools.Start("taskset", ["-c", "0", .. command]) : Tools.Start(command[0], command[1..]);
-        // Nobody reads what it says after the start; a full pipe would stop it.
+        // Discard the output, because a full pipe would block the process.
         _process.OutputDataReceived += static (_, _) => { };
-        // A checker that finds thousands of servers down says so thousands of times; only the beginning can be why it ended.
-        _process.ErrorDataReceived += (_, line) => _errors = _errors.Length < MostErrors ? _errors + line.Data + "\n" : _errors;
+        // A checker may log thousands of down servers. Only the start of the output can explain an early exit.
+        _process.ErrorDataReceived += (_, line) => _errors = _errors.Length < MaxErrorLength ? _errors + line.Data + "\n" : _errors;
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
     }
 
     public string Name { get; }
 
-    /// <summary>A whole node of ours without VIPs and frontends.</summary>
+    /// <summary>Starts a complete HaActors node without VIPs or frontends.</summary>
     public static Checker HaActors(IPEndPoint[] servers, string programs, string folder)
     {
         var file = Path.Combine(folder, "node.conf");
@@ -35,7 +35,7 @@ internal sealed class Checker : IDisposable
             $"    b{b} {{ check {{ type = tcp, inter = 1s }}, servers {{ {string.Join(", ", chunk.Select((server, i) => $"s{i} {{ address = \"{server}\" }}"))} }} }}");
         File.WriteAllText(file, $$"""
             ha {
-              node { name = bench, interface = lo, address = {{Network.Address}} }
+              node { name = bench, interface = lo, address = {{LoopbackNamespace.Address}} }
               cluster.port = {{Endpoints.FreeLocal().Port}}
               admin.pbm.port = {{Endpoints.FreeLocal().Port}}
               log.level = warning
@@ -71,7 +71,7 @@ internal sealed class Checker : IDisposable
         return new Checker("haproxy", ["haproxy", "-db", "-f", file]);
     }
 
-    /// <summary>CPU time that it has used.</summary>
+    /// <summary>The CPU time used so far.</summary>
     public TimeSpan Cpu => _process.HasExited ? throw new BenchException($"{Name} ended: {_errors.Trim()}") : CpuTime.Of(_process.Id);
 
     public void Dispose()

@@ -5,35 +5,35 @@ using System.Text;
 namespace HaActors.Bench.Health;
 
 /// <summary>
-/// A node of ours beside HAProxy, each checking the same servers by tcp once a second, in turns: CPU per check, and how far the time between two
-/// checks of a server is from a second.
+/// Compares a HaActors node with HAProxy, each in turn running TCP checks on the same servers once per second. Measures CPU per check and
+/// the drift of the check interval.
 /// </summary>
 internal sealed class HealthBench(string programs, HealthBenchOptions options)
 {
     private const double IntervalMilliseconds = 1000;
-    private const double MostCore = 0.4;
-    private const double MostDriftMilliseconds = 100;
-    private const double LeastRate = 0.95;
+    private const double MaxCoreShare = 0.4;
+    private const double MaxDriftMilliseconds = 100;
+    private const double MinRateShare = 0.95;
 
     private sealed record Run(string Name, double Core, double MicrosecondsPerCheck, double Checks, double P99, double P999, double Worst);
 
     /// <returns>The exit status: 1 if a target was missed.</returns>
     public int Execute()
     {
-        Tools.Need("haproxy", "haproxy");
-        Tools.Need("tcpdump", "tcpdump");
-        Tools.Need("taskset", "util-linux");
+        Tools.EnsureInstalled("haproxy", "haproxy");
+        Tools.EnsureInstalled("tcpdump", "tcpdump");
+        Tools.EnsureInstalled("taskset", "util-linux");
         var folder = Directory.CreateTempSubdirectory("haactors-bench-").FullName;
         try
         {
-            using var network = new Network();
+            using var network = new LoopbackNamespace();
             using var servers = new CheckedServers(options.Servers);
-            using var watch = new SynWatch(options.Servers, servers.Port);
+            using var capture = new SynCapture(options.Servers, servers.Port);
             var runs = new List<Run>();
             for (var round = 0; round < options.Rounds; round++)
             {
-                runs.Add(Measure(() => Checker.HaProxy(servers.Endpoints, folder), watch));
-                runs.Add(Measure(() => Checker.HaActors(servers.Endpoints, programs, folder), watch));
+                runs.Add(Measure(() => Checker.HaProxy(servers.Endpoints, folder), capture));
+                runs.Add(Measure(() => Checker.HaActors(servers.Endpoints, programs, folder), capture));
             }
 
             return Report(runs);
@@ -44,13 +44,13 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
         }
     }
 
-    private Run Measure(Func<Checker> start, SynWatch watch)
+    private Run Measure(Func<Checker> start, SynCapture capture)
     {
         using var checker = start();
         Thread.Sleep(options.WarmUp);
         var before = checker.Cpu;
         var clock = Stopwatch.StartNew();
-        var seen = watch.Watch(options.Measured);
+        var seen = capture.Watch(options.Measured);
         var seconds = clock.Elapsed.TotalSeconds;
         var used = checker.Cpu - before;
         if (seen.Intervals.Length == 0)
@@ -81,14 +81,14 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
         File.WriteAllText(file, csv.ToString());
         Run[] ours = [.. runs.Where(run => run.Name == "haactors")];
         double perCheck = Median(ours), theirs = Median(runs.Where(run => run.Name == "haproxy"));
-        // What it takes at the full rate: a machine that is too busy for that rate must not look cheap.
+        // Extrapolate to the full rate, so that a machine too busy to reach it does not look efficient.
         var core = perCheck * options.Servers / 1e6;
-        var starved = runs.FirstOrDefault(run => run.Checks < options.Servers * LeastRate);
+        var starved = runs.FirstOrDefault(run => run.Checks < options.Servers * MinRateShare);
         if (starved is not null)
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{starved.Name} came to {starved.Checks:0} of {options.Servers} checks/s: this machine is too busy for figures of drift"));
-        var isCheap = core <= MostCore;
-        var isSteady = ours.All(run => run.P999 <= MostDriftMilliseconds);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{options.Servers} checks/s: {core:0.00} of a core, at most {MostCore}: {Verdict(isCheap)}; {perCheck / theirs:0.00} of HAProxy's CPU; drift of 99.9 % at most {MostDriftMilliseconds} ms: {Verdict(isSteady)}"));
+        var isCheap = core <= MaxCoreShare;
+        var isSteady = ours.All(run => run.P999 <= MaxDriftMilliseconds);
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{options.Servers} checks/s: {core:0.00} of a core, at most {MaxCoreShare}: {MetOrMissed(isCheap)}; {perCheck / theirs:0.00} of HAProxy's CPU; drift of 99.9 % at most {MaxDriftMilliseconds} ms: {MetOrMissed(isSteady)}"));
         return isCheap && isSteady ? 0 : 1;
     }
 
@@ -98,5 +98,5 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }
 
-    private static string Verdict(bool isMet) => isMet ? "met" : "missed";
+    private static string MetOrMissed(bool isMet) => isMet ? "met" : "missed";
 }

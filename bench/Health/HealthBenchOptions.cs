@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace HaActors.Bench.Health;
 
-/// <summary>What the health bench measures, and how long.</summary>
-/// <param name="Servers">Checked once a second, 1-60000.</param>
+/// <summary>The options of the health benchmark.</summary>
+/// <param name="Servers">The number of servers, each checked once per second, 1-60000.</param>
 /// <param name="Rounds">Runs per contender, 1-100.</param>
-/// <param name="Seconds">Length of one run, 2-600; before it as many to warm up, ten at least.</param>
+/// <param name="Seconds">The length of one run, 2-600. The warm-up is equally long, but at least ten seconds.</param>
 internal sealed record HealthBenchOptions(int Servers = 10_000, int Rounds = 2, int Seconds = 20)
 {
-    private const int LeastWarmUp = 10;
+    private const int MinWarmUpSeconds = 10;
 
-    public TimeSpan WarmUp => TimeSpan.FromSeconds(Math.Max(Seconds, LeastWarmUp));
+    public TimeSpan WarmUp => TimeSpan.FromSeconds(Math.Max(Seconds, MinWarmUpSeconds));
 
     public TimeSpan Measured => TimeSpan.FromSeconds(Seconds);
 
@@ -32,8 +32,8 @@ internal sealed record HealthBenchOptions(int Servers = 10_000, int Rounds = 2, 
         return parsed;
     }
 
-    private static int Number(string option, string value, int least, int most) =>
-        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most
+    private static int Number(string option, string value, int min, int max) =>
+        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
             ? number
-            : throw new BenchException($"health: {option} = {value}: must be {least}-{most}");
+            : throw new BenchException($"health: {option} = {value}: must be {min}-{max}");
 }

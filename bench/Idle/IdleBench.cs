@@ -3,20 +3,23 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Bench.Idle;
 
-/// <summary>What an idle node costs with each protocol, beside an earlier version. Both run at the same time, as a machine's speed changes from minute to minute.</summary>
-/// <param name="programs">Folder of haactors and pbm.</param>
-/// <param name="commit">Of the earlier version, which <c>./ha</c> has built.</param>
+/// <summary>
+/// Compares the cost of an idle node with that of an earlier version, for each protocol. Both run concurrently, because a machine's speed
+/// varies from minute to minute.
+/// </summary>
+/// <param name="programs">The folder that contains haactors and pbm.</param>
+/// <param name="commit">The commit of the earlier version, which <c>./ha</c> has built.</param>
 internal sealed class IdleBench(string programs, string commit)
 {
-    private const double MostGrowth = 0.3;      // percent of a core
+    private const double MaxGrowth = 0.3;      // percent of a core
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
-    // Until then a node compiles its code anew, and gives back the memory that this took.
-    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(100);
-    private static readonly TimeSpan Measured = TimeSpan.FromSeconds(60);
+    // During this time a node recompiles its code and releases the memory used for that.
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(100);
+    private static readonly TimeSpan MeasureTime = TimeSpan.FromSeconds(60);
 
-    private readonly StoryTeller _story = new();
+    private readonly ScenarioReporter _reporter = new();
 
     /// <returns>The exit status: 1 if a target was missed.</returns>
     public int Run()
@@ -26,40 +29,40 @@ internal sealed class IdleBench(string programs, string commit)
         Compare("vrrp3", "");
         Compare("vrrp2", "protocol = vrrp2");
         Compare("carp", "protocol = carp, password = bench");
-        return _story.End(share: default) ? 0 : 1;
+        return _reporter.End(share: default) ? 0 : 1;
     }
 
     private void Compare(string protocol, string defaults)
     {
-        _story.Step(protocol);
-        using var present = new IdleSite("habenchidle", programs, isEarlier: false);
+        _reporter.Step(protocol);
+        using var current = new IdleSite("habenchidle", programs, isEarlier: false);
         using var earlier = new IdleSite("habenchearlier", Path.Combine(programs, "..", "earlier", commit, "bin"), isEarlier: true);
-        present.Start(defaults);
+        current.Start(defaults);
         earlier.Start(defaults);
-        _story.Require(Patience, "both versions serve their addresses", () => present.Serves() && earlier.Serves());
-        _story.Say($"{Calm.TotalSeconds} s to come to rest, {Measured.TotalSeconds} s to measure");
-        Thread.Sleep(Calm);
+        _reporter.Require(WaitTimeout, "both versions serve their addresses", () => current.IsServing() && earlier.IsServing());
+        _reporter.Log($"{SettleTime.TotalSeconds} s to come to rest, {MeasureTime.TotalSeconds} s to measure");
+        Thread.Sleep(SettleTime);
 
-        var (ours, theirs) = (new Meter(present), new Meter(earlier));
-        Thread.Sleep(Measured);
+        var (ours, theirs) = (new Meter(current), new Meter(earlier));
+        Thread.Sleep(MeasureTime);
         var growth = ours.Percent - theirs.Percent;
-        _story.Figure($"this version  {ours}");
-        _story.Figure($"{commit,-12}  {theirs}");
-        _story.Check(growth <= MostGrowth, $"a node takes {growth:+0.00;-0.00} % of a core beside {commit}, at most +{MostGrowth}");
-        _story.Check(present.Serves() && earlier.Serves(), "both still serve");
+        _reporter.RecordMeasurement($"this version  {ours}");
+        _reporter.RecordMeasurement($"{commit,-12}  {theirs}");
+        _reporter.Check(growth <= MaxGrowth, $"a node takes {growth:+0.00;-0.00} % of a core beside {commit}, at most +{MaxGrowth}");
+        _reporter.Check(current.IsServing() && earlier.IsServing(), "both still serve");
     }
 
-    /// <summary>What a node of a site has cost since this was made.</summary>
+    /// <summary>Measures the resources that a node of a site has used since the meter was created.</summary>
     private sealed class Meter(IdleSite site)
     {
         private readonly long _start = Stopwatch.GetTimestamp();
         private readonly TimeSpan _cpu = site.Cpu;
-        private readonly TimeSpan _wire = site.WireCpu;
+        private readonly TimeSpan _wire = site.RedundancyCpu;
 
-        /// <summary>Of a core.</summary>
+        /// <summary>The CPU use as a percentage of one core.</summary>
         public double Percent => PercentOf(site.Cpu - _cpu);
 
-        public override string ToString() => $"{Percent:0.00} % of a core, {PercentOf(site.WireCpu - _wire):0.00} % for adverts and beats, {site.Megabytes:0} MB";
+        public override string ToString() => $"{Percent:0.00} % of a core, {PercentOf(site.RedundancyCpu - _wire):0.00} % for adverts and beats, {site.Megabytes:0} MB";
 
         private double PercentOf(TimeSpan used) => used / Stopwatch.GetElapsedTime(_start) * 100;
     }

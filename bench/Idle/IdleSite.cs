@@ -4,21 +4,21 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Bench.Idle;
 
-/// <summary>Three nodes with an address each and nothing to do, in a lab of their own.</summary>
-/// <param name="lab">Its name.</param>
-/// <param name="programs">Folder of haactors and pbm.</param>
-/// <param name="isEarlier">See <see cref="LabNode.IsEarlier"/>.</param>
+/// <summary>Three idle nodes with one address each, in their own lab.</summary>
+/// <param name="lab">The lab's name.</param>
+/// <param name="programs">The folder that contains haactors and pbm.</param>
+/// <param name="isEarlier">See <see cref="LabNode.IsEarlierVersion"/>.</param>
 internal sealed class IdleSite(string lab, string programs, bool isEarlier) : IDisposable
 {
-    private readonly LabNode[] _nodes = [.. Enumerable.Range(1, 3).Select(i => new LabNode($"h{i}", $"10.77.0.{10 + i}", programs) { IsEarlier = isEarlier })];
+    private readonly LabNode[] _nodes = [.. Enumerable.Range(1, 3).Select(i => new LabNode($"h{i}", $"10.77.0.{10 + i}", programs) { IsEarlierVersion = isEarlier })];
 
-    /// <summary>CPU time of a node since its start, the mean of all.</summary>
+    /// <summary>The mean CPU time per node since startup.</summary>
     public TimeSpan Cpu => TimeSpan.FromSeconds(_nodes.Average(node => node.Resources().CpuSeconds));
 
-    /// <summary>The part of it that the threads for adverts and beats took.</summary>
-    public TimeSpan WireCpu => ProcessorShare.Of(_nodes.Select(node => node.ProcessId), "redundancy", "capture eth0").Ran / _nodes.Length;
+    /// <summary>The part of the CPU time used by the advert and heartbeat threads.</summary>
+    public TimeSpan RedundancyCpu => CpuSchedulingStats.Of(_nodes.Select(node => node.ProcessId), "redundancy", "capture eth0").Ran / _nodes.Length;
 
-    /// <summary>Resident memory of a node, the mean of all.</summary>
+    /// <summary>The mean resident memory per node.</summary>
     public double Megabytes => _nodes.Average(node => node.Resources().ResidentMegabytes);
 
     /// <param name="defaults">Keys for <c>vip-defaults</c>.</param>
@@ -40,17 +40,17 @@ internal sealed class IdleSite(string lab, string programs, bool isEarlier) : ID
         }
     }
 
-    /// <summary>Whether the nodes are one cluster and have an address each. Nodes that are not cost less.</summary>
-    public bool Serves()
+    /// <summary>True if the nodes form one cluster and have one address each. Otherwise they would use less CPU.</summary>
+    public bool IsServing()
     {
         LabNetwork.Name = lab;
-        return LabSite.IsOneCluster(_nodes) && _nodes.All(node => LabSite.Present(node).Count(address => address.StartsWith("10.77.1.", StringComparison.Ordinal)) == 1);
+        return LabSite.IsOneCluster(_nodes) && _nodes.All(node => LabSite.InterfaceAddresses(node).Count(address => address.StartsWith("10.77.1.", StringComparison.Ordinal)) == 1);
     }
 
     public void Dispose()
     {
         LabNetwork.Name = lab;
-        NodeLogs.Keep(isEarlier ? "idle-earlier" : "idle");
+        NodeLogs.Save(isEarlier ? "idle-earlier" : "idle");
         LabNetwork.Remove();
         foreach (var node in _nodes)
             node.Dispose();

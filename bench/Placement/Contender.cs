@@ -1,16 +1,18 @@
 namespace HaActors.Bench.Placement;
 
-/// <summary>Decides who has which address. Addresses and nodes are numbers from 0.</summary>
+/// <summary>Assigns addresses to nodes. Both are numbered from 0.</summary>
 internal abstract class Contender
 {
     public abstract string Name { get; }
 
-    /// <summary>Owners at once after nodes are gone, before anyone plans: what the wire, or the formula, makes of it.</summary>
-    /// <param name="present">By node.</param>
-    /// <param name="owners">By address; before.</param>
-    public abstract int[] Fall(bool[] present, int[] owners);
+    /// <summary>
+    /// Returns the owners immediately after nodes fail, before any replanning, as decided by the protocol or the formula.
+    /// </summary>
+    /// <param name="present">Whether each node is present.</param>
+    /// <param name="owners">The previous owner of each address.</param>
+    public abstract int[] FailOver(bool[] present, int[] owners);
 
-    /// <summary>Owners after everyone had time to think: the plan.</summary>
-    /// <param name="owners">By address; before. Null: none yet.</param>
-    public abstract int[] Settle(bool[] present, int addresses, int[]? owners);
+    /// <summary>Returns the owners after replanning.</summary>
+    /// <param name="owners">The previous owner of each address; null if there are none yet.</param>
+    public abstract int[] Rebalance(bool[] present, int addresses, int[]? owners);
 }

@@ -13,9 +13,9 @@ internal sealed class Sha256Contender : Contender
 
     public override string Name => "sha256";
 
-    public override int[] Fall(bool[] present, int[] owners) => Settle(present, owners.Length, owners);
+    public override int[] FailOver(bool[] present, int[] owners) => Rebalance(present, owners.Length, owners);
 
-    public override int[] Settle(bool[] present, int addresses, int[]? owners) =>
+    public override int[] Rebalance(bool[] present, int addresses, int[]? owners) =>
         [.. Enumerable.Range(0, addresses).Select(address => Order(address, present.Length).First(node => present[node]))];
 
     private int[] Order(int address, int nodes)
@@ -33,16 +33,16 @@ internal sealed class Sha256Contender : Contender
 }
 
 /// <summary>
-/// A ring as it is written by hand with CARP or keepalived: address i belongs to node i modulo their number, and the others follow
-/// in the order of the ring with rising advskew.
+/// A hand-written CARP or keepalived ring: address i belongs to node i modulo the node count, and the other nodes follow in ring order with
+/// increasing advskew.
 /// </summary>
 internal sealed class RingContender : Contender
 {
     public override string Name => "CARP ring";
 
-    public override int[] Fall(bool[] present, int[] owners) => Settle(present, owners.Length, owners);
+    public override int[] FailOver(bool[] present, int[] owners) => Rebalance(present, owners.Length, owners);
 
-    public override int[] Settle(bool[] present, int addresses, int[]? owners) =>
+    public override int[] Rebalance(bool[] present, int addresses, int[]? owners) =>
         [.. Enumerable.Range(0, addresses).Select(
             address => Enumerable.Range(0, present.Length).Select(step => (address + step) % present.Length).First(node => present[node]))];
 }

@@ -4,8 +4,8 @@ using System.Text;
 namespace HaActors.Bench.Placement;
 
 /// <summary>
-/// How evenly addresses lie, how many move, and how long it takes to decide: the planner beside the formula of MetalLB and PureLB
-/// and beside a hand-made ring, through losses, returns and a rolling restart.
+/// Compares the planner with the formula of MetalLB and PureLB and with a hand-written ring. Measures balance, moves and planning time
+/// across failures, returns and a rolling restart.
 /// </summary>
 internal sealed class PlacementBench
 {
@@ -19,7 +19,7 @@ internal sealed class PlacementBench
         List<Row> rows = [];
         foreach ((var addresses, var nodes) in Sizes)
         {
-            // The first round of the planner pays for its compilation; the second is what is shown.
+            // The first round includes JIT compilation, so only the second is reported.
             Measure(new PlannerContender(), addresses, nodes);
             rows.Add(Measure(new PlannerContender(), addresses, nodes));
             rows.Add(Measure(new Sha256Contender(), addresses, nodes));
@@ -33,20 +33,20 @@ internal sealed class PlacementBench
     private static Row Measure(Contender contender, int addresses, int nodes)
     {
         bool[] all = [.. Enumerable.Repeat(true, nodes)];
-        var rest = contender.Settle(all, addresses, null);
+        var rest = contender.Rebalance(all, addresses, null);
         (var loss, var twoLosses, var lossMoves, var joinMoves) = (0, 0, 0, 0);
         var owners = rest;
         for (var lost = 0; lost < nodes; lost++)
         {
             var present = Without(all, lost);
-            var fallen = contender.Fall(present, owners);
-            loss = Math.Max(loss, Spread(fallen, present));
-            var planned = contender.Settle(present, addresses, fallen);
-            lossMoves += Moves(fallen, planned);
-            // The next one goes before anybody has come back.
+            var afterFailover = contender.FailOver(present, owners);
+            loss = Math.Max(loss, Imbalance(afterFailover, present));
+            var planned = contender.Rebalance(present, addresses, afterFailover);
+            lossMoves += Moves(afterFailover, planned);
+            // The next node fails before the first has returned.
             var two = Without(present, (lost + 1) % nodes);
-            twoLosses = Math.Max(twoLosses, Spread(contender.Fall(two, planned), two));
-            owners = contender.Settle(all, addresses, planned);
+            twoLosses = Math.Max(twoLosses, Imbalance(contender.FailOver(two, planned), two));
+            owners = contender.Rebalance(all, addresses, planned);
             joinMoves += Moves(planned, owners);
         }
 
@@ -55,16 +55,16 @@ internal sealed class PlacementBench
         {
             foreach (var present in new[] { Without(all, node), all })
             {
-                var planned = contender.Settle(present, addresses, owners);
+                var planned = contender.Rebalance(present, addresses, owners);
                 rollMoves += Moves(owners, planned);
-                rollSpread = Math.Max(rollSpread, Spread(planned, present));
+                rollSpread = Math.Max(rollSpread, Imbalance(planned, present));
                 owners = planned;
             }
         }
 
         var times = contender is PlannerContender planner ? planner.Times : [];
         return new Row(
-            addresses, nodes, contender.Name, Spread(rest, all), loss, twoLosses, lossMoves, joinMoves, rollMoves, rollSpread,
+            addresses, nodes, contender.Name, Imbalance(rest, all), loss, twoLosses, lossMoves, joinMoves, rollMoves, rollSpread,
             times.FirstOrDefault(), times.Skip(1).DefaultIfEmpty().Max());
     }
 
@@ -72,7 +72,7 @@ internal sealed class PlacementBench
 
     private static int Moves(int[] before, int[] after) => before.Zip(after).Count(pair => pair.First != pair.Second);
 
-    private static int Spread(int[] owners, bool[] present)
+    private static int Imbalance(int[] owners, bool[] present)
     {
         var loads = new int[present.Length];
         foreach (var owner in owners)

@@ -6,7 +6,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Bench.Placement;
 
-/// <summary>The product's planner, with the plan in force; keeps how long each plan took.</summary>
+/// <summary>Runs the product's planner with its active plan, and records the time of each plan.</summary>
 internal sealed class PlannerContender : Contender
 {
     private Plan _plan = Plan.None;
@@ -16,10 +16,10 @@ internal sealed class PlannerContender : Contender
     /// <summary>Milliseconds of each plan.</summary>
     public List<double> Times { get; } = [];
 
-    public override int[] Fall(bool[] present, int[] owners) =>
+    public override int[] FailOver(bool[] present, int[] owners) =>
         [.. owners.Select((owner, address) => present[owner] ? owner : _plan.Rankings[Vip(address)].Nodes.Select(Node).First(node => present[node]))];
 
-    public override int[] Settle(bool[] present, int addresses, int[]? owners)
+    public override int[] Rebalance(bool[] present, int addresses, int[]? owners)
     {
         PlannerInput input = new(
             [.. Enumerable.Range(0, present.Length).Where(node => present[node]).Select(node => new PlannerNode(Node(node), 100, false, true, []))],

@@ -2,29 +2,30 @@ using System.Globalization;
 
 namespace HaActors.Bench.Pool;
 
-/// <summary>A share of one processor that some processes have together at most: a control group of their own, of version 1 or 2.</summary>
+/// <summary>Limits a group of processes to a share of one CPU, using a version 1 or 2 cgroup.</summary>
 internal sealed class CpuQuota : IDisposable
 {
     private const string Root = "/sys/fs/cgroup";
     private const string Version1 = $"{Root}/cpu";
 
-    // Long beside the time between two looks of the scheduler, some milliseconds, by which a process may overdraw its quota.
+    // Long compared with the scheduler tick of a few milliseconds, by which a process may exceed its quota.
     private const int PeriodMicroseconds = 100_000;
 
-    // A node's redundancy thread runs by the real-time scheduler. It is not in the quota, and groups of version 1 have no time for such threads at first.
+    // A node's redundancy thread uses real-time scheduling. The quota does not cover it, and version 1 cgroups have no real-time budget by
+    // default.
     private const int RealTimeMicroseconds = 50_000;
 
-    // Ten times what a group has by itself: others may have much to do on this machine, and what the quota allows is to be had at once.
+    // Ten times the default weight, so that the group gets its quota immediately even on a busy machine.
     private const int Version1Shares = 10_240;
     private const int Version2Weight = 1_000;
 
-    private static readonly TimeSpan RemovalLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RemovalTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string _folder;
     private readonly string _parent;
 
-    /// <param name="name">Of the group; one of that name that is left from before is taken over.</param>
-    /// <param name="share">Of one processor, 0.1 at least.</param>
+    /// <param name="name">The cgroup's name. A leftover group with this name is reused.</param>
+    /// <param name="share">The share of one CPU, at least 0.1.</param>
     public CpuQuota(string name, double share, IEnumerable<int> processes)
     {
         var isVersion1 = File.Exists($"{Version1}/cpu.cfs_quota_us");
@@ -60,7 +61,7 @@ internal sealed class CpuQuota : IDisposable
         }
     }
 
-    /// <summary>How many tenths of a second they have had work in so far, and in how many of those it was more than the quota.</summary>
+    /// <summary>The number of 100 ms periods in which the group ran, and the number in which it was throttled.</summary>
     public (long Busy, long Exhausted) Periods
     {
         get
@@ -70,7 +71,7 @@ internal sealed class CpuQuota : IDisposable
         }
     }
 
-    /// <summary>The processes go on without it.</summary>
+    /// <summary>Removes the quota. The processes keep running.</summary>
     public void Dispose()
     {
         for (var waited = TimeSpan.Zero; Directory.Exists(_folder); waited += TimeSpan.FromMilliseconds(50))
@@ -81,9 +82,9 @@ internal sealed class CpuQuota : IDisposable
                 Directory.Delete(_folder);
                 return;
             }
-            catch (IOException) when (waited < RemovalLimit)
+            catch (IOException) when (waited < RemovalTimeout)
             {
-                // One of them has just started another.
+                // One of the processes has just started a child.
                 Thread.Sleep(50);
             }
         }
@@ -99,7 +100,7 @@ internal sealed class CpuQuota : IDisposable
             }
             catch (IOException) when (!Directory.Exists($"/proc/{process}"))
             {
-                // It has ended.
+                // The process has exited.
             }
         }
     }

@@ -5,7 +5,7 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Bench.Pool;
 
-/// <summary>Requests per second through a node of mode kernel beside those of connections to the server itself.</summary>
+/// <summary>Compares the request rate through a node in mode kernel with that of direct connections to the server.</summary>
 internal static class KernelMode
 {
     private const int Rounds = 5;
@@ -15,16 +15,16 @@ internal static class KernelMode
 
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(2);
 
-    public static void Measure(StoryTeller story)
+    public static void Measure(ScenarioReporter reporter)
     {
-        story.Step("mode kernel");
-        var (_, freely) = Compare();
-        story.Say($"{freely} while client, node and server take the same processors from each other");
+        reporter.Step("mode kernel");
+        var (_, unthrottled) = Compare();
+        reporter.Log($"{unthrottled} while client, node and server take the same processors from each other");
         var quotas = PoolSite.LimitOthers(ClientShare, ServerShare);
         try
         {
             var (ratio, text) = Compare();
-            story.Check(ratio >= Target, string.Create(CultureInfo.InvariantCulture, $"{text} while the server is the limit; at least {Target}"));
+            reporter.Check(ratio >= Target, string.Create(CultureInfo.InvariantCulture, $"{text} while the server is the limit; at least {Target}"));
         }
         finally
         {

@@ -4,8 +4,8 @@ using HaActors.Lab.Network;
 namespace HaActors.Bench.Pool;
 
 /// <summary>
-/// Has the kernel receive the packets of one host in a thread of their own, whose time it counts to the nanosecond. Otherwise whoever sends a packet
-/// within the machine pays for its way through the other hosts, and that cannot be told from the sender's own work.
+/// Makes the kernel receive one host's packets on dedicated threads, whose CPU time it counts in nanoseconds. Otherwise the sender is
+/// charged for a packet's path through the other hosts, and that cannot be separated from its own work.
 /// </summary>
 internal sealed class PacketThread
 {
@@ -14,28 +14,28 @@ internal sealed class PacketThread
     public PacketThread(string host)
     {
         var before = Threads();
-        // What the host sends is the switch's work from there on, so that needs a thread as well.
-        Thread("switch", host);
-        Thread(host, "eth0");
+        // The switch processes the packets that the host sends, so it needs a thread too.
+        EnableThreadedNapi("switch", host);
+        EnableThreadedNapi(host, "eth0");
         var made = Threads().ExceptBy(before.Keys, thread => thread.Key).ToDictionary();
         _threads = [.. made.Where(thread => thread.Value.StartsWith("napi/eth0-", StringComparison.Ordinal)).Select(thread => thread.Key)];
         if (_threads.Length == 0)
             throw new BenchException($"{host}: the kernel made no thread for its packets");
-        // As the interrupts whose work they do, they come before all programs.
+        // Like the interrupts that they replace, these threads take priority over all programs.
         Shell.Run("renice", ["-n", "-20", "-p", .. made.Keys.Select(thread => $"{thread}")]);
     }
 
-    /// <summary>What receiving, and handing on, has taken so far.</summary>
-    public TimeSpan Ran => ProcessorShare.Of(_threads).Ran;
+    /// <summary>The CPU time spent receiving and forwarding so far.</summary>
+    public TimeSpan CpuTime => CpuSchedulingStats.Of(_threads).Ran;
 
-    private static void Thread(string host, string device)
+    private static void EnableThreadedNapi(string host, string device)
     {
-        // A veth has such a queue of packets only with GRO, and uses it only for senders that leave no segmentation to it.
+        // A veth has a NAPI queue only with GRO, and uses it only for senders without segmentation offload.
         Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "ethtool", "-K", device, "tso", "off", "gro", "on");
         Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "sh", "-c", $"echo 1 >/sys/class/net/{device}/threaded");
     }
 
-    /// <summary>The kernel's threads for packets, with their names.</summary>
+    /// <summary>Returns the kernel's NAPI threads with their names.</summary>
     private static Dictionary<int, string> Threads() => Directory.GetDirectories("/proc")
         .Where(folder => char.IsAsciiDigit(Path.GetFileName(folder)[0]))
         .Select(folder => (Id: int.Parse(Path.GetFileName(folder)), Name: NameOf(folder)))
@@ -50,7 +50,7 @@ internal sealed class PacketThread
         }
         catch (IOException)
         {
-            return "";      // It has ended.
+            return "";      // The thread has exited.
         }
     }
 }

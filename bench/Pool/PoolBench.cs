@@ -5,11 +5,11 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Bench.Pool;
 
-/// <summary>What it is worth to let kernels pass packets on: to the other nodes of a spread address, and to servers.</summary>
-/// <param name="programs">Folder of haactors and pbm.</param>
+/// <summary>Measures the benefit of forwarding packets in the kernel, to the other nodes of a spread address and to servers.</summary>
+/// <param name="programs">The folder that contains haactors and pbm.</param>
 internal sealed class PoolBench(string programs)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
 
     private readonly Lock _ending = new();
@@ -19,13 +19,13 @@ internal sealed class PoolBench(string programs)
     {
         if (!Environment.IsPrivilegedProcess)
             throw new BenchException("the nodes are network namespaces: run it as root");
-        Tools.Need("wrk", "wrk");
-        Tools.Need("haproxy", "haproxy");
-        Tools.Need("ethtool", "ethtool");
+        Tools.EnsureInstalled("wrk", "wrk");
+        Tools.EnsureInstalled("haproxy", "haproxy");
+        Tools.EnsureInstalled("ethtool", "ethtool");
         Remove();
         AppDomain.CurrentDomain.ProcessExit += (_, _) =>
         {
-            // Never let go: interrupted, it leaves nothing behind, and says nothing of what fails because of that.
+            // Never released: an interrupted run cleans up and does not report the resulting failures.
             _ending.Enter();
             Remove();
         };
@@ -33,24 +33,24 @@ internal sealed class PoolBench(string programs)
         try
         {
             using var site = new PoolSite(programs);
-            var story = new StoryTeller();
-            story.Step("start");
-            story.Require(Patience, "every address has its nodes", () => site.IsReady);
-            // Each alone, until its runtime has compiled what it needs: with a small share of a processor that would take minutes.
+            var reporter = new ScenarioReporter();
+            reporter.Step("start");
+            reporter.Require(WaitTimeout, "every address has its nodes", () => site.IsReady);
+            // Warm up each node alone until the JIT has finished. Under a small CPU quota this would take minutes.
             foreach (var node in site.Nodes)
                 PoolSite.Requests(WarmUp, PoolSite.ProxyOf(node));
-            // With quotas they wait for a processor on purpose.
-            var share = ProcessorShare.Of(site.Nodes.Select(node => node.ProcessId));
-            Growth.Measure(story, site);
-            KernelMode.Measure(story);
-            OwnerCost.Measure(story, site);
-            return story.End(share) ? 0 : 1;
+            // Sample before the quotas apply, because they cause CPU waits on purpose.
+            var share = CpuSchedulingStats.Of(site.Nodes.Select(node => node.ProcessId));
+            PoolScaling.Measure(reporter, site);
+            KernelMode.Measure(reporter);
+            OwnerCost.Measure(reporter, site);
+            return reporter.End(share) ? 0 : 1;
         }
         finally
         {
             lock (_ending)
             {
-                NodeLogs.Keep("pool");
+                NodeLogs.Save("pool");
                 Remove();
             }
         }

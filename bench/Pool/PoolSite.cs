@@ -6,27 +6,27 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Bench.Pool;
 
-/// <summary>Three nodes, a client, and a server that answers small requests by itself.</summary>
+/// <summary>Three nodes, a client, and a server that responds to small requests.</summary>
 internal sealed partial class PoolSite : IDisposable
 {
-    /// <summary>Where the nodes are proxies.</summary>
+    /// <summary>The port on which the nodes proxy connections.</summary>
     public const int ProxyPort = 80;
 
-    /// <summary>Where their kernels pass connections to the server.</summary>
+    /// <summary>The port on which the nodes forward connections in the kernel.</summary>
     public const int KernelPort = 81;
 
     private const string Client = "client";
     private const string ServerHost = "server";
 
-    // So many that a node which is back from the end of its quota has work until the next.
+    // Enough that a node has work from the start of a quota period until it is throttled again.
     private const int Connections = 128;
 
     public static readonly IPEndPoint Server = IPEndPoint.Parse("10.77.0.3:8000");
 
-    /// <summary>Served by the first node, by the first two, by all.</summary>
+    /// <summary>The addresses served by the first node, the first two nodes, and all nodes.</summary>
     public static readonly IPAddress[] Addresses = [IPAddress.Parse("10.77.0.101"), IPAddress.Parse("10.77.0.102"), IPAddress.Parse("10.77.0.103")];
 
-    /// <summary>Served by the first two nodes, each client by one of them.</summary>
+    /// <summary>An address served by the first two nodes, with each client assigned to one of them.</summary>
     public static readonly IPAddress ByClient = IPAddress.Parse("10.77.0.104");
 
     /// <param name="programs">Folder of haactors and pbm.</param>
@@ -70,20 +70,20 @@ internal sealed partial class PoolSite : IDisposable
     /// <summary>By host.</summary>
     public IReadOnlyDictionary<string, PacketThread> Packets { get; }
 
-    /// <summary>Whether all nodes agree on who serves which address.</summary>
+    /// <summary>True if all nodes agree on which nodes serve each address.</summary>
     public bool IsReady => Nodes.All(node => node.Show("vip").ToDictionary(row => row["name"], row => row["slots"].Split(' ').Length) is { Count: 4 } sharers
         && (sharers["one"], sharers["two"], sharers["three"], sharers["by-client"]) == (1, 2, 3, 2));
 
-    /// <summary>A node at its own address.</summary>
+    /// <summary>Returns the proxy endpoint on a node's own address.</summary>
     public static IPEndPoint ProxyOf(LabNode node) => new(IPAddress.Parse(node.Address), ProxyPort);
 
     public LabNode OwnerOf(IPAddress address) => Nodes.First(node => LabNetwork.Addresses(node.Name).Contains($"{address}"));
 
-    /// <summary>Requests that the client got answered, as many as it could, over many connections to each target at the same time.</summary>
+    /// <summary>Loads all targets concurrently, with many connections each, and returns the number of completed requests.</summary>
     public static long Requests(TimeSpan duration, params IReadOnlyList<IPEndPoint> targets)
     {
         var reports = new string[targets.Count];
-        // What a thread starts is in its namespace.
+        // A process inherits the namespace of the thread that starts it.
         var runs = targets.Select((target, i) => NamespaceThread.Start(
             Client, () => reports[i] = Tools.Output("wrk", "-t1", $"-c{Connections}", $"-d{duration.TotalSeconds:0}s", $"http://{target}/"))).ToList();
         runs.ForEach(run => run.Join());
@@ -91,7 +91,7 @@ internal sealed partial class PoolSite : IDisposable
             ? long.Parse(requests.Groups[1].Value) : throw new BenchException($"wrk saw errors: {report}"));
     }
 
-    /// <summary>Bounds the client, which is a child of this process, and the server.</summary>
+    /// <summary>Limits the CPU of the client, which is a child of this process, and of the server.</summary>
     public static CpuQuota[] LimitOthers(double client, double server) =>
     [
         new(LabNetwork.Namespace(Client), client, [Environment.ProcessId]),
@@ -101,11 +101,11 @@ internal sealed partial class PoolSite : IDisposable
     /// <summary>Gives the client one more address.</summary>
     public static void AddClientAddress(IPAddress address) => Shell.Run("ip", "-n", LabNetwork.Namespace(Client), "addr", "add", $"{address}/32", "dev", "eth0");
 
-    /// <summary>Has the client come from one of its addresses from now on.</summary>
-    public static void ComeFrom(IPAddress address) =>
+    /// <summary>Selects which of its addresses the client uses as the source.</summary>
+    public static void SetClientSourceAddress(IPAddress address) =>
         Shell.Run("ip", "-n", LabNetwork.Namespace(Client), "route", "replace", "10.77.0.0/24", "dev", "eth0", "proto", "kernel", "scope", "link", "src", $"{address}");
 
-    /// <summary>Runs something while the client has a connection.</summary>
+    /// <summary>Runs an action while the client has an open connection.</summary>
     public static T WhileConnected<T>(IPEndPoint target, Func<T> action)
     {
         T? result = default;
@@ -144,7 +144,7 @@ internal sealed partial class PoolSite : IDisposable
     [GeneratedRegex(@"(\d+) requests in ")]
     private static partial Regex RequestsLine();
 
-    // Answers that came late are no errors: others may have most of the machine.
+    // Timeouts are not errors, because the machine may be busy with other work.
     [GeneratedRegex(@"Non-2xx|Socket errors: (?!connect 0, read 0, write 0)")]
     private static partial Regex ErrorLine();
 }

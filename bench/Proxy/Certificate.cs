@@ -3,13 +3,13 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>The certificate of both contenders: RSA of 2048 bits, signed by itself, with its key in one file.</summary>
+/// <summary>The certificate of both contenders: self-signed 2048-bit RSA, in one file with its key.</summary>
 internal sealed class Certificate
 {
     public Certificate(string folder)
     {
         using var key = RSA.Create(2048);
-        using var certificate = TestAuthority.SelfSigned("bench.test", TimeSpan.FromDays(2), key);
+        using var certificate = TestCa.SelfSigned("bench.test", TimeSpan.FromDays(2), key);
         File = Path.Combine(folder, "bench.pem");
         System.IO.File.WriteAllText(File, certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem() + "\n");
     }

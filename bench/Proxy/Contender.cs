@@ -11,20 +11,20 @@ internal sealed class Contender : IDisposable
 {
     private const string Ours = "haactors";
 
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Process _process;
-    private readonly BlockingCollection<string> _said = [];
+    private readonly BlockingCollection<string> _output = [];
 
-    /// <param name="places">Where it listens.</param>
-    private Contender(string name, Places places, Process process)
+    /// <param name="listeners">The listening endpoints.</param>
+    private Contender(string name, ContenderListeners listeners, Process process)
     {
         Name = name;
-        Listens = places;
+        Listeners = listeners;
         _process = process;
-        // A full pipe would stop it.
-        process.OutputDataReceived += (_, line) => _said.Add(line.Data ?? "");
+        // A full pipe would block the process.
+        process.OutputDataReceived += (_, line) => _output.Add(line.Data ?? "");
         process.ErrorDataReceived += (_, line) => Errors += line.Data + "\n";
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
@@ -32,31 +32,31 @@ internal sealed class Contender : IDisposable
 
     public string Name { get; }
 
-    public Places Listens { get; }
+    public ContenderListeners Listeners { get; }
 
     public int Pid => _process.Id;
 
     private string Errors { get; set; } = "";
 
-    /// <summary>Our data plane.</summary>
-    /// <param name="cores">Loops; one is pinned to the first processor.</param>
+    /// <summary>Starts the HaActors data plane.</summary>
+    /// <param name="cores">The number of event loops. A single loop is pinned to the first CPU.</param>
     public static Contender HaActors(Endpoints endpoints, Certificate certificate, int cores = 1)
     {
-        var places = Places.Choose();
+        var listeners = ContenderListeners.Choose();
         var self = Path.Combine(AppContext.BaseDirectory, "bench.dll");
         var dotnet = Environment.ProcessPath!;
         string[] run = Path.GetFileNameWithoutExtension(dotnet) == "dotnet" ? [dotnet, self] : [dotnet];
         var http = string.Join(',', (object[])endpoints.Http);
         return Start(
-            Ours, places, cores,
+            Ours, listeners, cores,
             [
                 .. run, "serve-proxy", $"{cores}", $"{endpoints.Syslog}", certificate.File,
-                "tcp", $"{places.Small}", string.Join(',', (object[])endpoints.Small),
-                "tcp", $"{places.Bulk}", $"{endpoints.Bulk}",
-                "http", $"{places.Http}", http,
-                "http-close", $"{places.HttpClose}", http,
-                "https", $"{places.Https}", http,
-                "http-limited", $"{places.Limited}", http,
+                "tcp", $"{listeners.Small}", string.Join(',', (object[])endpoints.Small),
+                "tcp", $"{listeners.Bulk}", $"{endpoints.Bulk}",
+                "http", $"{listeners.Http}", http,
+                "http-close", $"{listeners.HttpClose}", http,
+                "https", $"{listeners.Https}", http,
+                "http-limited", $"{listeners.Limited}", http,
             ]);
     }
 
@@ -64,13 +64,13 @@ internal sealed class Contender : IDisposable
     /// <param name="cores">Threads.</param>
     public static Contender HaProxy(Endpoints endpoints, Certificate certificate, string folder, int cores = 1)
     {
-        var places = Places.Choose();
+        var listeners = ContenderListeners.Choose();
         var file = Path.Combine(folder, $"haproxy-contender-{cores}.cfg");
         var http = Servers(endpoints.Http);
         File.WriteAllText(file, $"""
             global
                 nbthread {cores}
-                maxconn {Tools.MostConnections() / 2}
+                maxconn {Tools.MaxConnections() / 2}
                 maxpipes 100
                 log {endpoints.Syslog} local0
                 ssl-default-bind-options ssl-min-ver TLSv1.2
@@ -84,16 +84,16 @@ internal sealed class Contender : IDisposable
                 timeout http-request 10s
                 timeout http-keep-alive 120s
             listen small
-                bind {places.Small}
+                bind {listeners.Small}
                 option tcplog
             {Servers(endpoints.Small)}
             listen bulk
-                bind {places.Bulk}
+                bind {listeners.Bulk}
                 option tcplog
                 option splice-auto
                 server s1 {endpoints.Bulk}
             listen http
-                bind {places.Http}
+                bind {listeners.Http}
                 mode http
                 option httplog
                 http-reuse always
@@ -101,7 +101,7 @@ internal sealed class Contender : IDisposable
                 option splice-auto
             {http}
             listen http-close
-                bind {places.HttpClose}
+                bind {listeners.HttpClose}
                 mode http
                 option httplog
                 option http-server-close
@@ -109,14 +109,14 @@ internal sealed class Contender : IDisposable
                 option splice-auto
             {http}
             listen https
-                bind {places.Https} ssl crt {certificate.File}
+                bind {listeners.Https} ssl crt {certificate.File}
                 mode http
                 option httplog
                 http-reuse always
                 option forwardfor
             {http}
             listen limited
-                bind {places.Limited}
+                bind {listeners.Limited}
                 mode http
                 option httplog
                 http-reuse always
@@ -124,22 +124,22 @@ internal sealed class Contender : IDisposable
                 option splice-auto
                 stick-table type ip size 64k expire 10s store http_req_rate(10s)
                 http-request track-sc0 src
-                http-request deny deny_status 429 if {"{"} sc_http_req_rate(0) gt {ServeProxy.LimitOutOfReach} {"}"}
+                http-request deny deny_status 429 if {"{"} sc_http_req_rate(0) gt {ServeProxy.UnreachableLimit} {"}"}
             {http}
 
             """);
-        return Start("haproxy", places, cores, ["haproxy", "-db", "-f", file]);
+        return Start("haproxy", listeners, cores, ["haproxy", "-db", "-f", file]);
     }
 
     /// <summary>Waits until it accepts connections.</summary>
     public Contender AwaitListening()
     {
         var waited = Stopwatch.StartNew();
-        foreach (var endpoint in Listens.All)
+        foreach (var endpoint in Listeners.All)
         {
             while (!Accepts(endpoint))
             {
-                if (_process.HasExited || waited.Elapsed > StartLimit)
+                if (_process.HasExited || waited.Elapsed > StartTimeout)
                     throw new BenchException($"{Name} does not listen: {Errors.Trim()}");
                 Thread.Sleep(20);
             }
@@ -155,17 +155,17 @@ internal sealed class Contender : IDisposable
         return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], System.Globalization.CultureInfo.InvariantCulture) * 1024;
     }
 
-    /// <summary>Collections of our contender so far, by generation.</summary>
-    public int[] Collections() => Ask()[..^1];
+    /// <summary>Returns the garbage collections of the HaActors contender so far, by generation.</summary>
+    public int[] Collections() => QueryRuntimeStats()[..^1];
 
-    /// <summary>Methods that its runtime has compiled so far; 0: it has none.</summary>
-    public long Compiled() => Name == Ours ? Ask()[^1] : 0;
+    /// <summary>Returns the number of methods JIT-compiled so far; 0 for HAProxy.</summary>
+    public long CompiledMethodCount() => Name == Ours ? QueryRuntimeStats()[^1] : 0;
 
-    private int[] Ask()
+    private int[] QueryRuntimeStats()
     {
         _process.StandardInput.Write('g');
         _process.StandardInput.Flush();
-        if (!_said.TryTake(out var line, AnswerLimit))
+        if (!_output.TryTake(out var line, ReplyTimeout))
             throw new BenchException($"{Name} does not answer");
         return [.. line.Split(' ').Select(number => int.Parse(number, System.Globalization.CultureInfo.InvariantCulture))];
     }
@@ -178,8 +178,8 @@ internal sealed class Contender : IDisposable
 
     private static string Servers(IPEndPoint[] servers) => string.Join('\n', servers.Select((server, i) => $"    server s{i + 1} {server}"));
 
-    private static Contender Start(string name, Places places, int cores, string[] command) =>
-        new(name, places, Environment.ProcessorCount > 1
+    private static Contender Start(string name, ContenderListeners listeners, int cores, string[] command) =>
+        new(name, listeners, Environment.ProcessorCount > 1
             ? Tools.StartOn(cores == 1 ? "0" : $"0-{cores - 1}", command)
             : Tools.Start(command[0], command[1..]));
 

@@ -3,12 +3,13 @@ using System.Net.Sockets;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>Who listens where, all on loopback.</summary>
-/// <param name="Small">Servers that answer small requests: one program on several addresses, because a pair of addresses has only as many
-/// connections as there are ports.</param>
-/// <param name="Bulk">The server that sends without end.</param>
-/// <param name="Http">As Small: one program that serves files.</param>
-/// <param name="Syslog">Where the contenders send their logs. Nobody reads them: a full socket drops, as cheaply for both.</param>
+/// <summary>The benchmark's endpoints, all on loopback.</summary>
+/// <param name="Small">
+/// The servers for small requests: one program on several addresses, because the port range limits the connections between two addresses.
+/// </param>
+/// <param name="Bulk">The server that sends an endless stream.</param>
+/// <param name="Http">The file servers, likewise one program on several addresses.</param>
+/// <param name="Syslog">The log target. It is never read, and a full socket drops messages at the same cost for both contenders.</param>
 internal sealed record Endpoints(IPEndPoint[] Small, IPEndPoint Bulk, IPEndPoint[] Http, IPEndPoint Syslog)
 {
     private const int SmallServers = 8;
@@ -28,11 +29,11 @@ internal sealed record Endpoints(IPEndPoint[] Small, IPEndPoint Bulk, IPEndPoint
     }
 }
 
-/// <summary>Where a contender listens.</summary>
-internal sealed record Places(IPEndPoint Small, IPEndPoint Bulk, IPEndPoint Http, IPEndPoint HttpClose, IPEndPoint Https, IPEndPoint Limited)
+/// <summary>The listening endpoints of a contender.</summary>
+internal sealed record ContenderListeners(IPEndPoint Small, IPEndPoint Bulk, IPEndPoint Http, IPEndPoint HttpClose, IPEndPoint Https, IPEndPoint Limited)
 {
     public IPEndPoint[] All => [Small, Bulk, Http, HttpClose, Https, Limited];
 
-    public static Places Choose() =>
+    public static ContenderListeners Choose() =>
         new(Endpoints.FreeLocal(), Endpoints.FreeLocal(), Endpoints.FreeLocal(), Endpoints.FreeLocal(), Endpoints.FreeLocal(), Endpoints.FreeLocal());
 }

@@ -5,13 +5,13 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>Memory of a proxy that holds many idle connections: clients that had an answer and then say nothing.</summary>
+/// <summary>Measures the memory of a proxy with many connections that have had one response and are then idle.</summary>
 internal static class IdleConnections
 {
-    /// <summary>Most bytes of one, by the design.</summary>
+    /// <summary>The design target for one connection.</summary>
     public const int TargetBytes = 2048;
 
-    /// <summary>The same of one of HTTP/2.</summary>
+    /// <summary>The design target for one HTTP/2 connection.</summary>
     public const int Http2TargetBytes = 4096;
 
     private const int Wanted = 10_000;
@@ -20,27 +20,29 @@ internal static class IdleConnections
 
     private static readonly byte[] Request = Encoding.ASCII.GetBytes("GET /100 HTTP/1.1\r\nHost: bench.test\r\n\r\n");
 
-    /// <summary>The same by HTTP/2: the preface, SETTINGS, and HEADERS with indexed fields, :path and :authority.</summary>
+    /// <summary>The same request in HTTP/2: the preface, SETTINGS, and HEADERS with indexed fields, :path and :authority.</summary>
     private static readonly byte[] Http2Request =
     [
         .. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 20, 1, 5, 0, 0, 0, 1, 0x82, 0x86, 0x04, 4, .. "/100"u8, 0x41, 10, .. "bench.test"u8,
     ];
 
-    // Of which the clients of other scenarios may still be ending.
+    // Reserved for connections of other scenarios that may still be closing.
     private const int Spare = 200;
 
-    /// <summary>As many as can be had: in mode tcp each takes two sockets of the proxy, and both proxies count on that in mode http as well. Ours keeps
-    /// a part of its descriptors from clients.</summary>
-    public static int Count => Math.Min(Wanted, (Tools.MostConnections() / 3) - Spare);
+    /// <summary>
+    /// As many connections as the descriptor limit allows. In mode tcp each uses two proxy sockets, and both proxies assume the same in
+    /// mode http. HaActors also reserves some descriptors.
+    /// </summary>
+    public static int Count => Math.Min(Wanted, (Tools.MaxConnections() / 3) - Spare);
 
-    /// <summary>Resident bytes for each connection, of a proxy that has served none before.</summary>
+    /// <summary>Returns the resident bytes per connection. The proxy must not have served any connections before.</summary>
     public static double Measure(Contender proxy, IPEndPoint target, int count, bool isHttp2)
     {
         var request = isHttp2 ? Http2Request : Request;
         var clients = new List<Socket>(count);
         try
         {
-            // The first ones make it touch what it needs once.
+            // The first connections trigger the one-time allocations.
             Open(clients, target, count / 20, request);
             var before = proxy.Memory();
             Open(clients, target, count, request);
@@ -55,7 +57,7 @@ internal static class IdleConnections
 
     private static void Open(List<Socket> clients, IPEndPoint target, int count, byte[] request)
     {
-        var answer = new byte[4096];
+        var response = new byte[4096];
         while (clients.Count < count)
         {
             var first = clients.Count;
@@ -69,13 +71,16 @@ internal static class IdleConnections
 
             for (var i = first; i < clients.Count; i++)
             {
-                if (!HasAnswer(clients[i], answer, isHttp2: request == Http2Request))
+                if (!TryReceiveResponse(clients[i], response, isHttp2: request == Http2Request))
                     throw new BenchException($"{target} closed connection {i + 1} of {count}");
             }
         }
     }
-    /// <summary>Waits for an answer; false: the connection ends before. By HTTP/2 the proxy speaks first, so only the end of the stream tells.</summary>
-    private static bool HasAnswer(Socket client, byte[] buffer, bool isHttp2)
+    /// <summary>
+    /// Waits for a response and returns false if the connection closes first. In HTTP/2 the proxy sends frames first, so only END_STREAM
+    /// marks a response.
+    /// </summary>
+    private static bool TryReceiveResponse(Socket client, byte[] buffer, bool isHttp2)
     {
         for (var have = 0; client.Receive(buffer, have, buffer.Length - have, SocketFlags.None) is > 0 and var got;)
         {

@@ -5,12 +5,14 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>What clients saw of a run.</summary>
-/// <param name="Requests">That were answered.</param>
-/// <param name="Latencies">In microseconds: of 50, 99 and 99.9 % of the requests; empty: not measured.</param>
+/// <summary>The results of a run as the clients measured them.</summary>
+/// <param name="Requests">The number of completed requests.</param>
+/// <param name="Latencies">The 50th, 99th and 99.9th percentiles in microseconds; empty if not measured.</param>
 internal sealed record LoadResult(long Requests, double[] Latencies);
 
-/// <summary>The clients: wrk for requests, h2load for those of HTTP/2, openssl for resumed sessions of TLS, a reader in this process for bulk.</summary>
+/// <summary>
+/// The load generators: wrk for HTTP/1.1, h2load for HTTP/2, openssl for TLS resumption, and an in-process reader for bulk transfers.
+/// </summary>
 internal static partial class Load
 {
     private const int Connections = 64;
@@ -18,7 +20,7 @@ internal static partial class Load
     private const int ReadBytes = 512 * 1024;
     private const int StallMilliseconds = 5000;
 
-    // wrk itself prints no 99.9 %.
+    // wrk does not print the 99.9th percentile by default.
     private const string Script = """
         done = function(summary, latency, requests)
           local errors = summary.errors
@@ -37,10 +39,10 @@ internal static partial class Load
         return file;
     });
 
-    /// <summary>Requests as fast as they are answered.</summary>
+    /// <summary>Sends requests as fast as responses arrive.</summary>
     /// <param name="scheme">http or https.</param>
-    /// <param name="keepAlive">False: each request asks for its connection to be closed.</param>
-    /// <exception cref="BenchException">Some requests failed, so the run measures something else.</exception>
+    /// <param name="keepAlive">False to send Connection: close with each request.</param>
+    /// <exception cref="BenchException">Some requests failed, which invalidates the run.</exception>
     public static LoadResult Requests(IPEndPoint target, TimeSpan duration, bool keepAlive, string path = "/", string scheme = "http")
     {
         string[] command = ["wrk", "-t1", $"-c{Connections}", $"-d{duration.TotalSeconds:0}s", "-s", ScriptFile.Value, $"{scheme}://{target}{path}"];
@@ -56,8 +58,8 @@ internal static partial class Load
         return new LoadResult((long)numbers[0], numbers[2..]);
     }
 
-    /// <summary>Requests by HTTP/2 in the clear, as fast as they are answered.</summary>
-    /// <param name="streams">At once on each connection.</param>
+    /// <summary>Sends cleartext HTTP/2 requests as fast as responses arrive.</summary>
+    /// <param name="streams">The concurrent streams per connection.</param>
     public static LoadResult Streams(IPEndPoint target, TimeSpan duration, int streams, string path)
     {
         var report = Run("h2load", "-t1", $"-c{StreamConnections}", $"-m{streams}", $"-D{duration.TotalSeconds:0}", $"http://{target}{path}");
@@ -67,15 +69,15 @@ internal static partial class Load
         return new LoadResult(long.Parse(requests.Groups[1].Value, CultureInfo.InvariantCulture), []);
     }
 
-    /// <summary>Requests one after another, each over a connection of its own that resumes the first one's session of TLS.</summary>
+    /// <summary>Sends requests sequentially, each on a new connection that resumes the first TLS session.</summary>
     public static LoadResult Resumed(IPEndPoint target, TimeSpan duration, string path)
     {
         var report = Run("openssl", "s_time", "-connect", $"{target}", "-reuse", "-www", path, "-time", $"{duration.TotalSeconds:0}");
         var connections = ConnectionsLine().Match(report);
         if (!connections.Success)
             throw new BenchException($"openssl s_time failed: {report}");
-        // It marks each connection with r if the session was resumed, * if not.
-        long full = report.Count(letter => letter == '*');
+        // openssl marks each connection with r if the session was resumed, and with * if not.
+        long full = report.Count(character => character == '*');
         var resumed = long.Parse(connections.Groups[1].Value, CultureInfo.InvariantCulture);
         if (full > resumed / 10)
             throw new BenchException($"{target}: {full} of {resumed} sessions were not resumed");
@@ -101,7 +103,7 @@ internal static partial class Load
 
     private static string Run(params string[] command)
     {
-        using var process = Origin.Elsewhere(command);
+        using var process = Origin.StartOnOtherCpus(command);
         var errors = process.StandardError.ReadToEndAsync();
         var report = process.StandardOutput.ReadToEnd();
         process.WaitForExit();

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>The servers behind the contenders: HAProxy answering small requests by itself, and a sender of bulk in this process.</summary>
+/// <summary>The contenders' backend servers: HAProxy responding to small requests, and an in-process bulk sender.</summary>
 internal sealed class Origin : IDisposable
 {
     private const int ChunkBytes = 256 * 1024;
@@ -19,7 +19,7 @@ internal sealed class Origin : IDisposable
         File.WriteAllText(file, $"""
             global
                 nbthread 1
-                maxconn {Tools.MostConnections() / 2}
+                maxconn {Tools.MaxConnections() / 2}
             defaults
                 mode http
                 timeout client 120s
@@ -31,8 +31,8 @@ internal sealed class Origin : IDisposable
 
             """);
         string[] command = ["haproxy", "-db", "-f", file];
-        _small = Elsewhere(command);
-        _files = Elsewhere("nginx", "-p", folder, "-c", Files(endpoints, folder));
+        _small = StartOnOtherCpus(command);
+        _files = StartOnOtherCpus("nginx", "-p", folder, "-c", WriteNginxConfig(endpoints, folder));
         _syslog.Bind(endpoints.Syslog);
         _bulk.Bind(endpoints.Bulk);
         _bulk.Listen();
@@ -40,7 +40,7 @@ internal sealed class Origin : IDisposable
     }
 
     /// <summary>Starts a program on all processors but the first, which belongs to the contenders.</summary>
-    public static Process Elsewhere(params string[] command) =>
+    public static Process StartOnOtherCpus(params string[] command) =>
         Environment.ProcessorCount > 1 ? Tools.StartOn($"1-{Environment.ProcessorCount - 1}", command) : Tools.Start(command[0], command[1..]);
 
     public void Dispose()
@@ -53,8 +53,8 @@ internal sealed class Origin : IDisposable
         _files.Dispose();
     }
 
-    /// <summary>nginx with one worker, and the files that it serves.</summary>
-    private static string Files(Endpoints endpoints, string folder)
+    /// <summary>Writes the configuration for nginx with one worker, and the files that it serves.</summary>
+    private static string WriteNginxConfig(Endpoints endpoints, string folder)
     {
         foreach ((var name, var size) in new[] { ("100", 100), ("10k", 10_000), ("100k", 100_000), ("1m", 1_000_000) })
             File.WriteAllBytes(Path.Combine(folder, name), new byte[size]);
@@ -97,7 +97,7 @@ internal sealed class Origin : IDisposable
                 }
                 catch (SocketException)
                 {
-                    // The reader has enough and left.
+                    // The reader has finished and disconnected.
                 }
             }
         }

@@ -2,13 +2,15 @@ using System.Globalization;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>What the proxy bench measures, and how long.</summary>
-/// <param name="Rounds">Runs per contender and scenario, 1-100; the table shows medians.</param>
-/// <param name="Seconds">Length of one run of requests, 1-60. Many short rounds say more than few long ones: what else the machine does changes
-/// from minute to minute, and two runs that follow each other share it.</param>
+/// <summary>The options of the proxy benchmark.</summary>
+/// <param name="Rounds">Runs per contender and scenario, 1-100. The table shows medians.</param>
+/// <param name="Seconds">
+/// The length of one run, 1-60. Many short rounds are better than a few long ones, because background load varies from minute to minute and
+/// consecutive runs share it.
+/// </param>
 internal sealed record ProxyBenchOptions(int Rounds = 6, int Seconds = 2)
 {
-    /// <summary>Parts of the names of what is to run; empty: all.</summary>
+    /// <summary>Substrings of the scenario names to run; empty for all.</summary>
     private string[] Only { get; init; } = [];
 
     public static ProxyBenchOptions Parse(string[] options)
@@ -38,13 +40,12 @@ internal sealed record ProxyBenchOptions(int Rounds = 6, int Seconds = 2)
             : parsed;
     }
 
-    /// <summary>Whether something of that name is to run.</summary>
-    public bool Means(string name) => Only.Length == 0 || Only.Any(part => name.Contains(part, StringComparison.Ordinal));
+    public bool IsSelected(string name) => Only.Length == 0 || Only.Any(part => name.Contains(part, StringComparison.Ordinal));
 
     private static IEnumerable<string> Names => [.. Scenario.All.Select(each => each.Name), LimitCost.Name, "idle memory", "steady load"];
 
-    private static int Number(string option, string value, int most) =>
-        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= most
+    private static int Number(string option, string value, int max) =>
+        int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= max
             ? number
-            : throw new BenchException($"proxy: {option} = {value}: must be 1-{most}");
+            : throw new BenchException($"proxy: {option} = {value}: must be 1-{max}");
 }

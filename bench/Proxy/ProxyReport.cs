@@ -6,21 +6,21 @@ namespace HaActors.Bench.Proxy;
 /// <summary>The tables of the proxy bench and its CSV.</summary>
 internal sealed class ProxyReport
 {
-    /// <summary>How long the load goes on during which collections are counted.</summary>
+    /// <summary>The duration of the load during which garbage collections are counted.</summary>
     public const int SteadySeconds = 60;
 
     private readonly List<(Scenario Scenario, Dictionary<string, List<Run>> Runs)> _results = [];
     private readonly List<(string Name, double Theirs, double Ours, int Target)> _memory = [];
 
-    /// <summary>Of our contender under steady load, by generation; null: not measured.</summary>
+    /// <summary>The garbage collections of HaActors under steady load, by generation; null if not measured.</summary>
     public int[]? Collections { get; set; }
 
-    /// <summary>By contender; empty: not measured.</summary>
+    /// <summary>The cost of limits for each contender; empty if not measured.</summary>
     public IReadOnlyList<LimitCost> Limits { get; set; } = [];
 
     public void Add(Scenario scenario, Dictionary<string, List<Run>> runs) => _results.Add((scenario, runs));
 
-    /// <summary>Bytes of each connection.</summary>
+    /// <summary>Adds a result in bytes per connection.</summary>
     public void AddMemory(string name, double theirs, double ours, int target) => _memory.Add((name, theirs, ours, target));
 
     public void Print()
@@ -29,17 +29,17 @@ internal sealed class ProxyReport
         foreach ((var scenario, var runs) in _results)
         {
             (var theirs, var ours) = (Cost(runs["haproxy"]), Cost(runs["haactors"]));
-            // Of two runs that followed each other: what else the machine did meanwhile is in both.
+            // Compare consecutive runs, which share the same background load.
             double[] ratios = [.. runs["haactors"].Zip(runs["haproxy"], (our, their) => our.Cost / their.Cost)];
             var ratio = Median(ratios);
-            var verdict = scenario.Target is not { } target ? "" : ratio <= target ? "met" : "missed";
-            Line($"{scenario.Name,-28}{scenario.Unit,-20}{theirs,10:0.00}{ours,10:0.00}{ratio,8:0.00}{scenario.Target,8:0.0}  {verdict,-7}{ratios.Min(),4:0.00}-{ratios.Max():0.00}");
+            var outcome = scenario.Target is not { } target ? "" : ratio <= target ? "met" : "missed";
+            Line($"{scenario.Name,-28}{scenario.Unit,-20}{theirs,10:0.00}{ours,10:0.00}{ratio,8:0.00}{scenario.Target,8:0.0}  {outcome,-7}{ratios.Min(),4:0.00}-{ratios.Max():0.00}");
         }
 
         foreach ((var name, var theirs, var ours, var target) in _memory)
         {
-            var verdict = ours <= target ? "met" : "missed";
-            Line($"{name,-28}{"bytes each",-20}{theirs,10:0}{ours,10:0}{ours / theirs,8:0.00}  {verdict} (at most {target} bytes)");
+            var outcome = ours <= target ? "met" : "missed";
+            Line($"{name,-28}{"bytes each",-20}{theirs,10:0}{ours,10:0}{ours / theirs,8:0.00}  {outcome} (at most {target} bytes)");
         }
 
         foreach (var cost in Limits)
@@ -84,8 +84,8 @@ internal sealed class ProxyReport
 
         foreach (var cost in Limits)
         {
-            for (var i = 0; i < cost.Free.Count; i++)
-                csv.Append(CultureInfo.InvariantCulture, $"http without a limit,µs CPU per request,{cost.Contender},{i + 1},{cost.Free[i]:0.000},,,,\n{LimitCost.Name},µs CPU per request,{cost.Contender},{i + 1},{cost.Limited[i]:0.000},,,,\n");
+            for (var i = 0; i < cost.Unlimited.Count; i++)
+                csv.Append(CultureInfo.InvariantCulture, $"http without a limit,µs CPU per request,{cost.Contender},{i + 1},{cost.Unlimited[i]:0.000},,,,\n{LimitCost.Name},µs CPU per request,{cost.Contender},{i + 1},{cost.Limited[i]:0.000},,,,\n");
         }
 
         foreach ((var name, var theirs, var ours, _) in _memory)

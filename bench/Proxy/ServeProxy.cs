@@ -7,17 +7,22 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>Our contender: the product's data plane, alone in a process, until its standard input ends. A letter there makes it say how often
-/// each generation was collected, and how many methods were compiled.</summary>
+/// <summary>
+/// Runs the HaActors data plane alone in a process until standard input closes. For each character read, it prints the garbage collections
+/// per generation and the number of compiled methods.
+/// </summary>
 internal static class ServeProxy
 {
     private const int LocalFacility = 16;   // local0, RFC 3164 section 4.1.1
 
-    /// <summary>Requests in ten seconds that no load makes, and both contenders can count to.</summary>
-    public const int LimitOutOfReach = 1_000_000_000;
+    /// <summary>A request count per ten seconds that no load reaches and that both contenders can represent.</summary>
+    public const int UnreachableLimit = 1_000_000_000;
 
-    /// <param name="arguments">Loops, the syslog daemon, the certificate's file; then triples of a mode (tcp, http, http-close: server-close,
-    /// http2: by HTTP/2 with the servers, http-limited: with a limit for each client, https), a local endpoint and the servers behind it, separated by commas.</param>
+    /// <param name="arguments">
+    /// The loop count, the syslog endpoint and the certificate file, followed by triples of a mode, a local endpoint and comma-separated
+    /// servers. The modes are tcp, http, http-close (server-close), http2 (HTTP/2 to the servers), http-limited (a per-client limit) and
+    /// https.
+    /// </param>
     public static void Run(string[] arguments)
     {
         using var log = new SessionLog(new SyslogSink(IPEndPoint.Parse(arguments[1]), LocalFacility, "bench"));
@@ -35,12 +40,12 @@ internal static class ServeProxy
             [.. remote.Split(',').Select((server, n) => new PoolServer($"s{n + 1}", IPEndPoint.Parse(server), 100))];
         plane.ReplacePool(new ServerPool($"b{name}", BalanceAlgorithm.RoundRobin, servers)
         {
-            Http = new HttpPoolSettings { ServerClose = mode == "http-close", SpeaksHttp2 = mode == "http2", Reuse = HttpReuse.Always },
+            Http = new HttpPoolSettings { ServerClose = mode == "http-close", UsesHttp2 = mode == "http2", Reuse = HttpReuse.Always },
         });
-        plane.OpenFrontend(new FrontendSettings($"f{name}", [IPEndPoint.Parse(local)], $"b{name}", Tools.MostConnections() / 2, timeouts)
+        plane.OpenFrontend(new FrontendSettings($"f{name}", [IPEndPoint.Parse(local)], $"b{name}", Tools.MaxConnections() / 2, timeouts)
         {
             Http = mode == "tcp" ? null : new HttpSettings { ForwardedFor = true, KeepAliveTimeout = timeouts.Client },
-            Limits = mode != "http-limited" ? [] : [new LimitSettings("requests", new LimitKey(StickKey.Source), LimitCount.Requests, LimitOutOfReach, TimeSpan.FromSeconds(10), new LimitAction.Deny(429))],
+            Limits = mode != "http-limited" ? [] : [new LimitSettings("requests", new LimitKey(StickKey.Source), LimitCount.Requests, UnreachableLimit, TimeSpan.FromSeconds(10), new LimitAction.Deny(429))],
             Tls = mode != "https" ? null : new TlsBindSettings([new TlsCertificate(certificate, certificate, ["bench.test"], "")], ["h2", "http/1.1"], TlsVersion.Tls12, null, false),
         });
     }

@@ -5,7 +5,7 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Bench.Site;
 
-/// <summary>Three nodes with many addresses and servers, a client, and one machine that is all of the servers.</summary>
+/// <summary>Three nodes with many addresses and servers, a client, and one host that simulates all the servers.</summary>
 internal sealed class BigSite : IDisposable
 {
     public const int Vips = 250;
@@ -18,7 +18,7 @@ internal sealed class BigSite : IDisposable
     private const string ServerHost = "server";
     private const string ServerAddress = "10.77.0.3";
 
-    // Longer than its interval, so that a check that was due before a change is not taken for its effect.
+    // A long interval, so that a check that was due before a change is not mistaken for its effect.
     private const string Check = "{ type = tcp, inter = 10s }";
 
     private readonly PageServer _servers;
@@ -45,7 +45,7 @@ internal sealed class BigSite : IDisposable
 
     public static IReadOnlyList<string> Addresses { get; } = [.. Enumerable.Range(1, Vips).Select(i => $"10.77.1.{i}")];
 
-    /// <summary>Writes the configuration that the nodes share, with another weight of one server.</summary>
+    /// <summary>Writes the shared configuration with the given weight for one server.</summary>
     public void SetWeight(int weight)
     {
         var text = new StringBuilder("ha {\n");
@@ -64,17 +64,18 @@ internal sealed class BigSite : IDisposable
         File.WriteAllText(_shared, text.Append("  }\n}\n").ToString());
     }
 
-    /// <summary>How many of the addresses each node holds.</summary>
-    public int[] Spread() => [.. Nodes.Select(node => LabSite.Present(node).Count(address => address.StartsWith("10.77.1.", StringComparison.Ordinal)))];
+    public int[] AddressesPerNode() => [.. Nodes.Select(node => LabSite.InterfaceAddresses(node).Count(address => address.StartsWith("10.77.1.", StringComparison.Ordinal)))];
 
-    /// <summary>Whether a node holds one of them. It costs far less than <see cref="Spread"/>, which would take a twentieth of the processors from a start.</summary>
+    /// <summary>
+    /// True if any node holds an address. Much cheaper than <see cref="AddressesPerNode"/>, which would use 5% of the CPUs during startup.
+    /// </summary>
     public bool HasOwners() => Nodes.Any(node => File.ReadAllText($"/proc/{node.ProcessId}/net/fib_trie").Contains("10.77.1.", StringComparison.Ordinal));
 
-    /// <summary>Whether each node has logged of each backend that it uses all of its servers.</summary>
+    /// <summary>True if every node has logged, for every backend, that it uses all servers.</summary>
     public bool UsesAllServers() => Nodes.All(node => File.ReadLines(node.Log)
         .Count(line => line.Split(" uses ") is [_, var servers] && servers.Split(' ').Length == Servers / Backends) >= Backends);
 
-    /// <summary>Why nodes became the owners of addresses, from what they logged.</summary>
+    /// <summary>Returns the log lines in which a node became the owner of an address.</summary>
     public string[] Takeovers() => [.. Nodes.SelectMany(node => File.ReadLines(node.Log)
         .Where(line => line.Contains(" to master: ", StringComparison.Ordinal)).Select(line => $"{node.Name}: {line}"))];
 

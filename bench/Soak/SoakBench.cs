@@ -7,19 +7,19 @@ using HaActors.Tests.Shared;
 namespace HaActors.Bench.Soak;
 
 /// <summary>
-/// An hour of a busy site's broken sessions in some minutes: 200 a second would be 720,000. Before it, three times as many silent clients as a node's
-/// process may have descriptors, which must not cost it its address.
+/// Compresses an hour of a busy site's aborted sessions (200 per second, or 720,000) into a few minutes. First connects three times as many
+/// idle clients as a node has file descriptors; the node must keep its address.
 /// </summary>
-/// <param name="seconds">1-86400.</param>
-/// <param name="seed">What is drawn follows from it; the order in which the kernel runs threads does not.</param>
+/// <param name="seconds">The duration, 1-86400.</param>
+/// <param name="seed">Determines the random choices, but not thread scheduling.</param>
 internal sealed class SoakBench(string programs, int seconds, int seed)
 {
-    private const int ClientsOfMode = 8;
+    private const int ClientsPerMode = 8;
     private const int Descriptors = 1024;
-    private const int Crowd = 3 * Descriptors;
+    private const int IdleClientCount = 3 * Descriptors;
 
-    private static readonly TimeSpan Stay = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan AtOnce = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleDuration = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxRecoveryTime = TimeSpan.FromSeconds(1);
 
     /// <param name="programs">Folder of haactors.</param>
     public static SoakBench Parse(string programs, string[] options)
@@ -40,10 +40,10 @@ internal sealed class SoakBench(string programs, int seconds, int seed)
         return new SoakBench(programs, seconds, seed);
     }
 
-    public int Run() => Math.Max(BearCrowd(), BearAborts());
+    public int Run() => Math.Max(RunDescriptorExhaustion(), RunAborts());
 
-    /// <exception cref="LabException">The node or its address went.</exception>
-    private int BearCrowd()
+    /// <exception cref="LabException">The node exited or lost its address.</exception>
+    private int RunDescriptorExhaustion()
     {
         if (!Environment.IsPrivilegedProcess)
         {
@@ -55,10 +55,10 @@ internal sealed class SoakBench(string programs, int seconds, int seed)
         LabNetwork.Remove();
         try
         {
-            LabNetwork.Create(CrowdTrial.Hosts);
-            var waited = new CrowdTrial(programs, Descriptors).Run(Crowd, Stay);
-            Console.WriteLine($"crowd: {Crowd} silent clients at a node with {Descriptors} descriptors: its address stayed; the next client had its answer {waited.TotalMilliseconds:0} ms after they had gone");
-            return waited <= AtOnce ? 0 : 1;
+            LabNetwork.Create(DescriptorExhaustionTrial.Hosts);
+            var waited = new DescriptorExhaustionTrial(programs, Descriptors).Run(IdleClientCount, IdleDuration);
+            Console.WriteLine($"crowd: {IdleClientCount} silent clients at a node with {Descriptors} descriptors: its address stayed; the next client had its answer {waited.TotalMilliseconds:0} ms after they had gone");
+            return waited <= MaxRecoveryTime ? 0 : 1;
         }
         finally
         {
@@ -66,10 +66,10 @@ internal sealed class SoakBench(string programs, int seconds, int seed)
         }
     }
 
-    private int BearAborts()
+    private int RunAborts()
     {
-        Console.WriteLine($"soak: {seconds} s, seed {seed}, {4 * ClientsOfMode} clients at once");
-        var report = new TrafficSoak(seed, ClientsOfMode).Run(TimeSpan.FromSeconds(seconds));
+        Console.WriteLine($"soak: {seconds} s, seed {seed}, {4 * ClientsPerMode} clients at once");
+        var report = new TrafficSoak(seed, ClientsPerMode).Run(TimeSpan.FromSeconds(seconds));
         foreach (var each in report.Frontends)
         {
             var ends = Enum.GetValues<SessionOutcome>().Where(outcome => each.Outcomes[(int)outcome] > 0)

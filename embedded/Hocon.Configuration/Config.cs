@@ -2,7 +2,7 @@ using HaActors.Embedded.HoconText;
 
 namespace Hocon;
 
-/// <summary>A tree of values with fallbacks behind it. Immutable; every WithFallback makes a new one.</summary>
+/// <summary>An immutable tree of values with fallbacks. Each WithFallback call returns a new instance.</summary>
 public class Config : HoconRoot
 {
     private readonly HoconValue[] _layers;
@@ -25,12 +25,12 @@ public class Config : HoconRoot
 
     public IReadOnlyList<HoconValue> Fallbacks => _layers[1..];
 
-    /// <summary>True without any value, fallbacks included.</summary>
+    /// <summary>True if there are no values, including in the fallbacks.</summary>
     public bool IsEmpty => _layers.All(layer => layer.Node is ObjectNode { Fields.Count: 0 });
 
     internal override IEnumerable<HoconValue> Layers => _layers;
 
-    /// <summary>The part below a path, with its fallbacks; empty when there is none.</summary>
+    /// <summary>Returns the subtree at a path, with its fallbacks; empty if there is none.</summary>
     public Config GetConfig(string path) => GetConfig(HoconPath.Parse(path));
 
     public Config GetConfig(HoconPath path)
@@ -40,6 +40,6 @@ public class Config : HoconRoot
         return parts.Length == 0 ? Empty : new Config(parts);
     }
 
-    /// <summary>Searches <paramref name="fallback"/> for what this configuration lacks.</summary>
+    /// <summary>Returns a configuration that looks up missing values in <paramref name="fallback"/>.</summary>
     public Config WithFallback(Config fallback) => new([.. _layers, .. fallback._layers]);
 }

@@ -1,4 +1,4 @@
 namespace Hocon;
 
-/// <summary>A configuration that can't be loaded.</summary>
+/// <summary>Thrown when a configuration cannot be loaded.</summary>
 public sealed class ConfigurationException(string message) : Exception(message);

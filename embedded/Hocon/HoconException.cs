@@ -1,6 +1,6 @@
 namespace Hocon;
 
-/// <summary>HOCON that can't be read, or a value that is not of the wanted type.</summary>
+/// <summary>Thrown when HOCON cannot be parsed or a value is not of the requested type.</summary>
 public class HoconException : Exception
 {
     public HoconException(string message) : base(message)

@@ -12,7 +12,7 @@ public sealed class HoconField
     /// <summary>The key, without quotes.</summary>
     public string Key => Path.Key;
 
-    /// <summary>The way from the root, or from the list element, to this key.</summary>
+    /// <summary>The path from the root, or from the enclosing list element, to this key.</summary>
     public HoconPath Path { get; }
 
     public HoconValue Value { get; }

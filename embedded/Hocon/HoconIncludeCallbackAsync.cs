@@ -1,6 +1,6 @@
 namespace Hocon;
 
-/// <summary>Which form of include asks for text.</summary>
+/// <summary>The form of an include statement.</summary>
 public enum HoconCallbackType
 {
     /// <summary>include "x" or include file("x").</summary>
@@ -13,5 +13,7 @@ public enum HoconCallbackType
     Resource,
 }
 
-/// <summary>Gives the text of an include; null or an empty text when there is none, an error only if it is required.</summary>
+/// <summary>
+/// Returns the text of an include, or null or an empty string if it does not exist, which is an error only for a required include.
+/// </summary>
 public delegate Task<string> HoconIncludeCallbackAsync(HoconCallbackType callbackType, string value);

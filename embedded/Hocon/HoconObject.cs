@@ -15,10 +15,10 @@ public class HoconObject : Dictionary<string, HoconField>
         }
     }
 
-    /// <summary>True without keys.</summary>
+    /// <summary>True if the object has no keys.</summary>
     public bool IsEmpty => Count == 0;
 
-    /// <summary>The way from the root, or from the list element, to this object.</summary>
+    /// <summary>The path from the root, or from the enclosing list element, to this object.</summary>
     public HoconPath Path { get; }
 
     public HoconType Type => HoconType.Object;

@@ -9,7 +9,7 @@ public sealed class HoconParser
     {
     }
 
-    /// <param name="includeCallback">Reads includes and is waited for; without it an include is an error.</param>
+    /// <param name="includeCallback">Reads includes. The parser blocks until it completes. If it is null, an include is an error.</param>
     /// <exception cref="HoconParserException">The text is empty or not HOCON, or an include or substitution fails.</exception>
     public static HoconRoot Parse(string text, HoconIncludeCallbackAsync? includeCallback = null)
     {

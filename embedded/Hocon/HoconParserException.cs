@@ -2,7 +2,7 @@ using HaActors.Embedded.HoconText;
 
 namespace Hocon;
 
-/// <summary>Text that is not HOCON; the place counts from 1.</summary>
+/// <summary>Thrown when text is not valid HOCON.</summary>
 public sealed class HoconParserException : Exception
 {
     public HoconParserException(string message) : base(message)
@@ -15,9 +15,9 @@ public sealed class HoconParserException : Exception
         LinePosition = cause.Column;
     }
 
-    /// <summary>Line, from 1; 0 when the text as a whole is at fault.</summary>
+    /// <summary>The 1-based line; 0 if the error concerns the whole text.</summary>
     public int LineNumber { get; }
 
-    /// <summary>Column, from 1; 0 when the text as a whole is at fault.</summary>
+    /// <summary>The 1-based column; 0 if the error concerns the whole text.</summary>
     public int LinePosition { get; }
 }

@@ -12,7 +12,7 @@ public class HoconRoot
 
     public HoconValue Value { get; }
 
-    /// <summary>The trees that are searched, in this order.</summary>
+    /// <summary>The trees to search, in order.</summary>
     internal virtual IEnumerable<HoconValue> Layers => [Value];
 
     /// <summary>True when there is a value, even null, at the path.</summary>
@@ -87,7 +87,7 @@ public class HoconRoot
 
     public IList<int> GetIntList(HoconPath path) => Get(path, value => value.GetIntList());
 
-    /// <summary>The object of the first tree that has one at the path: objects of fallbacks are not mixed in.</summary>
+    /// <summary>Returns the object from the first tree that has one at the path, without merging the fallbacks.</summary>
     public HoconObject GetObject(string path) => Get(path, value => value.GetObject());
 
     public HoconObject GetObject(HoconPath path) => Get(path, value => value.GetObject());
@@ -100,8 +100,8 @@ public class HoconRoot
     public IEnumerable<KeyValuePair<string, HoconField>> AsEnumerable() =>
         Layers.Select(layer => layer.Node).Aggregate(ObjectNode.Merge) is ObjectNode fields ? new HoconObject(fields, HoconPath.Empty) : [];
 
-    /// <summary>HOCON text of this tree, without its fallbacks, that parses to an equal one.</summary>
-    /// <param name="indentSize">Blanks per level.</param>
+    /// <summary>Formats this tree, without its fallbacks, as HOCON that parses to an equal tree.</summary>
+    /// <param name="indentSize">Spaces per level.</param>
     public string PrettyPrint(int indentSize) => NodePrinter.Print(Value.Node, indentSize);
 
     public override string ToString() => PrettyPrint(2);

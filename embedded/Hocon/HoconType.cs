@@ -1,6 +1,6 @@
 namespace Hocon;
 
-/// <summary>What kind of value a key holds.</summary>
+/// <summary>The kind of value that a key holds.</summary>
 public enum HoconType
 {
     /// <summary>No value.</summary>

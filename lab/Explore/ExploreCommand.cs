@@ -40,8 +40,8 @@ internal sealed class ExploreCommand : Command
             return 0;
         }
 
-        LabNetwork.DemandRoot();
-        LabNetwork.DemandNone();
+        LabNetwork.EnsureRoot();
+        LabNetwork.EnsureNoLabExists();
         using var cleanup = new InterruptCleanup();
         var minutes = parsed.GetValue(_minutes);
         var programs = parsed.GetValue(_programs)?.FullName ?? Path.Combine(artifacts, "bin");

@@ -18,7 +18,7 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
     /// <returns>The outcome of each round that ran. A start that does not pass counts as a round.</returns>
     public List<Outcome> Run(Schedule schedule)
     {
-        LabNetwork.DemandNone();
+        LabNetwork.EnsureNoLabExists();
         output.WriteLine($"== {schedule.Name}: {schedule.Nodes} nodes");
         List<Outcome> outcomes = [];
         List<string> report = [schedule.ToString()];

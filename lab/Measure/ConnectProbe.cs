@@ -6,43 +6,43 @@ using System.Text;
 namespace HaActors.Lab.Measure;
 
 /// <summary>
-/// Opens one TCP connection after the other to one address, asks for a page over it and closes it. A connection that is accepted
-/// shows that the address is served; an answer shows that a server behind it is.
+/// Repeatedly connects to one address, requests a page and disconnects. An accepted connection shows that the address is served; a response
+/// shows that a backend server works.
 /// </summary>
 public sealed class ConnectProbe
 {
-    private static readonly TimeSpan DefaultLimit = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan DefaultPause = TimeSpan.FromMilliseconds(5);
     private static readonly byte[] Request = "GET / HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n"u8.ToArray();
 
     private readonly IPEndPoint _target;
     private readonly int _localPort;
-    private readonly TimeSpan _limit;
+    private readonly TimeSpan _timeout;
     private readonly TimeSpan _pause;
     private readonly NamespaceThread _thread;
-    private readonly Tally _connects;
-    private readonly Tally _requests;
+    private readonly GapCounter _connects;
+    private readonly GapCounter _requests;
     private volatile bool _stop;
 
-    private ConnectProbe(string host, string address, int port, TimeSpan limit, TimeSpan pause, int localPort)
+    private ConnectProbe(string host, string address, int port, TimeSpan timeout, TimeSpan pause, int localPort)
     {
-        (_limit, _pause, _localPort) = (limit, pause, localPort);
+        (_timeout, _pause, _localPort) = (timeout, pause, localPort);
         _target = new IPEndPoint(IPAddress.Parse(address), port);
-        _connects = new Tally(address);
-        _requests = new Tally(address);
+        _connects = new GapCounter(address);
+        _requests = new GapCounter(address);
         _thread = NamespaceThread.Start(host, Run);
     }
 
-    /// <param name="limit">Longest wait for each step; longer than that counts as lost. Null: 200 ms.</param>
-    /// <param name="pause">Between two connections. Null: 5 ms.</param>
-    /// <param name="localPort">Of every connection; 0: any.</param>
-    public static ConnectProbe Start(string host, string address, int port, TimeSpan? limit = null, TimeSpan? pause = null, int localPort = 0) =>
-        new(host, address, port, limit ?? DefaultLimit, pause ?? DefaultPause, localPort);
+    /// <param name="timeout">The timeout of each step, after which the attempt counts as lost. Null means 200 ms.</param>
+    /// <param name="pause">The pause between connections. Null means 5 ms.</param>
+    /// <param name="localPort">The source port of every connection; 0 for any.</param>
+    public static ConnectProbe Start(string host, string address, int port, TimeSpan? timeout = null, TimeSpan? pause = null, int localPort = 0) =>
+        new(host, address, port, timeout ?? DefaultTimeout, pause ?? DefaultPause, localPort);
 
-    /// <summary>Asks it to end, without waiting.</summary>
+    /// <summary>Signals the probe to stop, without waiting.</summary>
     public void RequestStop() => _stop = true;
 
-    /// <summary>What became of the connections, and of the requests over them.</summary>
+    /// <summary>Stops the probe and returns the results for connections and for requests.</summary>
     public (Gap Connects, Gap Requests) Stop()
     {
         _stop = true;
@@ -50,13 +50,13 @@ public sealed class ConnectProbe
         return (_connects.Result(), _requests.Result());
     }
 
-    /// <summary>One request from inside a namespace: the body of the answer, or null.</summary>
-    /// <param name="limit">Longest wait for each step. Null: 2 s, for who asks until there is an answer.</param>
-    public static string? Fetch(string host, string address, int port, TimeSpan? limit = null)
+    /// <summary>Sends one request from inside a namespace. Returns the response body, or null.</summary>
+    /// <param name="timeout">The timeout of each step. Null means 2 s, which suits callers that retry until they get a response.</param>
+    public static string? Fetch(string host, string address, int port, TimeSpan? timeout = null)
     {
         string? body = null;
         NamespaceThread.Start(host, () =>
-            Attempt(new IPEndPoint(IPAddress.Parse(address), port), limit ?? TimeSpan.FromSeconds(2), 0, out body)).Join();
+            Attempt(new IPEndPoint(IPAddress.Parse(address), port), timeout ?? TimeSpan.FromSeconds(2), 0, out body)).Join();
         return body;
     }
 
@@ -65,16 +65,16 @@ public sealed class ConnectProbe
         while (!_stop)
         {
             var start = Stopwatch.GetTimestamp();
-            var connected = Attempt(_target, _limit, _localPort, out var body);
-            _connects.Note(start, connected);
-            _requests.Note(start, body is not null);
-            // Silence has cost the time of a pause already.
-            if (connected || Stopwatch.GetElapsedTime(start) < _limit)
+            var connected = Attempt(_target, _timeout, _localPort, out var body);
+            _connects.Record(start, connected);
+            _requests.Record(start, body is not null);
+            // A timeout has already taken as long as a pause.
+            if (connected || Stopwatch.GetElapsedTime(start) < _timeout)
                 Thread.Sleep(_pause);
         }
     }
 
-    private static bool Attempt(IPEndPoint target, TimeSpan limit, int localPort, out string? body)
+    private static bool Attempt(IPEndPoint target, TimeSpan timeout, int localPort, out string? body)
     {
         body = null;
         var connected = false;
@@ -92,18 +92,18 @@ public sealed class ConnectProbe
                 socket.Bind(new IPEndPoint(IPAddress.Any, localPort));
             }
 
-            connected = Connect(socket, target, limit);
-            body = connected ? Ask(socket, limit) : null;
+            connected = Connect(socket, target, timeout);
+            body = connected ? RequestPage(socket, timeout) : null;
         }
         catch (SocketException)
         {
-            // Refused, reset or silent: what is measured.
+            // Refusals, resets and timeouts are what the probe measures.
         }
 
         return connected;
     }
 
-    private static bool Connect(Socket socket, IPEndPoint target, TimeSpan limit)
+    private static bool Connect(Socket socket, IPEndPoint target, TimeSpan timeout)
     {
         try
         {
@@ -112,14 +112,14 @@ public sealed class ConnectProbe
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            return socket.Poll(limit, SelectMode.SelectWrite) && socket.Connected;
+            return socket.Poll(timeout, SelectMode.SelectWrite) && socket.Connected;
         }
     }
 
-    private static string? Ask(Socket socket, TimeSpan limit)
+    private static string? RequestPage(Socket socket, TimeSpan timeout)
     {
         socket.Blocking = true;
-        socket.ReceiveTimeout = socket.SendTimeout = (int)limit.TotalMilliseconds;
+        socket.ReceiveTimeout = socket.SendTimeout = (int)timeout.TotalMilliseconds;
         socket.Send(Request);
         var buffer = new byte[2048];
         var length = 0;

@@ -1,15 +1,15 @@
 namespace HaActors.Lab.Measure;
 
-/// <summary>What one prober saw of one address.</summary>
-/// <param name="Address">The address that was asked.</param>
-/// <param name="Sent">Attempts.</param>
-/// <param name="Lost">Attempts without an answer.</param>
+/// <summary>The result of probing one address.</summary>
+/// <param name="Address">The probed address.</param>
+/// <param name="Sent">The number of attempts.</param>
+/// <param name="Lost">The attempts without a reply.</param>
 /// <param name="Longest">
-/// Longest time without service: from the start of the last attempt that was answered to the start of the next one that was,
-/// where at least one between them was lost. Zero if nothing was lost.
+/// The longest outage: the time between the starts of two successful attempts with at least one lost attempt between them. Zero if nothing
+/// was lost.
 /// </param>
 public readonly record struct Gap(string Address, int Sent, int Lost, TimeSpan Longest)
 {
-    /// <summary>There was no service at the end: nobody knows how long it will be away.</summary>
-    public bool IsOpen { get; init; }
+    /// <summary>True if the outage had not ended when the probe stopped, so that its full length is unknown.</summary>
+    public bool IsOngoing { get; init; }
 }

@@ -2,7 +2,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Measure;
 
-/// <summary>A thread that lives in one network namespace, so that the sockets it makes belong there.</summary>
+/// <summary>A thread that runs in one network namespace, so that the sockets it creates belong to that namespace.</summary>
 internal sealed class NamespaceThread
 {
     private readonly Thread _thread;
@@ -32,7 +32,7 @@ internal sealed class NamespaceThread
         return thread;
     }
 
-    /// <summary>Waits for the end of the body and passes on what it threw.</summary>
+    /// <summary>Waits for the thread to finish and throws if it failed.</summary>
     public void Join()
     {
         Wait();

@@ -3,13 +3,12 @@ using System.Net.Sockets;
 
 namespace HaActors.Lab.Measure;
 
-/// <summary>A small HTTP server on a host of the lab, on all of its addresses, in this process: what the probes ask.</summary>
+/// <summary>A small in-process HTTP server for the probes, listening on all addresses of a lab host.</summary>
 public sealed class PageServer : IDisposable
 {
-    /// <summary>How every answer ends.</summary>
-    internal static ReadOnlySpan<byte> End => "\r\n\r\nok\n"u8;
+    internal static ReadOnlySpan<byte> ResponseSuffix => "\r\n\r\nok\n"u8;
 
-    private static readonly byte[] Answer = "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nok\n"u8.ToArray();
+    private static readonly byte[] Response = "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nok\n"u8.ToArray();
 
     private readonly Socket _listener;
 
@@ -60,7 +59,7 @@ public sealed class PageServer : IDisposable
                     if (!buffer.AsSpan(0, length).EndsWith("\r\n\r\n"u8))
                         continue;
 
-                    await client.SendAsync(Answer).ConfigureAwait(false);
+                    await client.SendAsync(Response).ConfigureAwait(false);
                     if (buffer.AsSpan(0, length).IndexOf("Connection: close"u8) >= 0)
                         return;
 

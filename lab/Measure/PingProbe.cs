@@ -6,38 +6,40 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Measure;
 
-/// <summary>Pings a set of addresses, each once a millisecond, from inside a namespace, and keeps which echo was answered.</summary>
+/// <summary>Pings each of a set of addresses once per millisecond from inside a namespace, and records which echoes got a reply.</summary>
 public sealed class PingProbe
 {
     private const int EchoRequest = 8;      // RFC 792
     private const int EchoReply = 0;
     private const int HeaderLength = 8;
-    private static readonly TimeSpan LateReply = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan LateReplyWait = TimeSpan.FromMilliseconds(300);
 
-    private readonly Track[] _tracks;
+    private readonly EchoLog[] _logs;
     private readonly NamespaceThread _thread;
-    private readonly bool _hurried;
+    private readonly bool _realTime;
     private volatile bool _stop;
 
-    private PingProbe(string host, IEnumerable<string> addresses, bool hurried)
+    private PingProbe(string host, IEnumerable<string> addresses, bool realTime)
     {
-        _hurried = hurried;
-        _tracks = addresses.Select(address => new Track(address)).ToArray();
+        _realTime = realTime;
+        _logs = addresses.Select(address => new EchoLog(address)).ToArray();
         _thread = NamespaceThread.Start(host, Run);
     }
 
-    /// <param name="hurried">Its threads go before ordinary ones, so that a busy machine makes no gaps of its own; meant for few addresses.</param>
-    public static PingProbe Start(string host, IEnumerable<string> addresses, bool hurried = false) => new(host, addresses, hurried);
+    /// <param name="realTime">
+    /// True to use real-time priority, so that a busy machine causes no false gaps. Intended for few addresses.
+    /// </param>
+    public static PingProbe Start(string host, IEnumerable<string> addresses, bool realTime = false) => new(host, addresses, realTime);
 
     /// <summary>Echoes sent so far, to all addresses.</summary>
-    public int Sent => _tracks.Sum(track => track.Sent);
+    public int Sent => _logs.Sum(track => track.Sent);
 
-    /// <summary>Sends no more, waits for late replies, and returns one result per address.</summary>
+    /// <summary>Stops sending, waits for late replies, and returns one result per address.</summary>
     public IReadOnlyList<Gap> Stop()
     {
         _stop = true;
         _thread.Join();
-        return _tracks.Select(track => track.Result()).ToList();
+        return _logs.Select(track => track.Result()).ToList();
     }
 
     private void Run()
@@ -45,17 +47,17 @@ public sealed class PingProbe
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Raw, ProtocolType.Icmp) { ReceiveBufferSize = 1 << 20 };
         var receiver = new Thread(() => Receive(socket)) { IsBackground = true, Priority = ThreadPriority.Highest };
         receiver.Start();
-        Hurry();
+        ApplyPriority();
         var packet = new byte[HeaderLength];
         var next = Stopwatch.GetTimestamp();
         while (!_stop)
         {
-            for (var i = 0; i < _tracks.Length; i++)
+            for (var i = 0; i < _logs.Length; i++)
             {
-                Write(packet, identifier: (ushort)(i + 1), sequence: _tracks[i].Begin());
+                Write(packet, identifier: (ushort)(i + 1), sequence: _logs[i].Begin());
                 try
                 {
-                    socket.SendTo(packet, SocketFlags.None, _tracks[i].Target);
+                    socket.SendTo(packet, SocketFlags.None, _logs[i].Target);
                 }
                 catch (SocketException)
                 {
@@ -70,14 +72,14 @@ public sealed class PingProbe
             next = Math.Max(next, Stopwatch.GetTimestamp() - (Stopwatch.Frequency / 1000));
         }
 
-        Thread.Sleep(LateReply);
+        Thread.Sleep(LateReplyWait);
         socket.Close();
         receiver.Join();
     }
 
     private void Receive(Socket socket)
     {
-        Hurry();
+        ApplyPriority();
         var buffer = new byte[256];
         try
         {
@@ -88,8 +90,8 @@ public sealed class PingProbe
                 if (length >= header + HeaderLength && buffer[header] == EchoReply)
                 {
                     var identifier = BinaryPrimitives.ReadUInt16BigEndian(buffer.AsSpan(header + 4));
-                    if (identifier >= 1 && identifier <= _tracks.Length)
-                        _tracks[identifier - 1].Answer(BinaryPrimitives.ReadUInt16BigEndian(buffer.AsSpan(header + 6)));
+                    if (identifier >= 1 && identifier <= _logs.Length)
+                        _logs[identifier - 1].OnReply(BinaryPrimitives.ReadUInt16BigEndian(buffer.AsSpan(header + 6)));
                 }
             }
         }
@@ -99,10 +101,10 @@ public sealed class PingProbe
         }
     }
 
-    private void Hurry()
+    private void ApplyPriority()
     {
-        if (_hurried)
-            LabNative.HurryThread();
+        if (_realTime)
+            LabNative.SetRealTimePriority();
     }
 
     private static void Write(Span<byte> packet, ushort identifier, ushort sequence)
@@ -116,7 +118,7 @@ public sealed class PingProbe
     }
 
     /// <summary>The echoes to one address: when each was sent and whether it came back.</summary>
-    private sealed class Track(string address)
+    private sealed class EchoLog(string address)
     {
         private readonly List<long> _sent = new(1 << 16);
         private readonly bool[] _answered = new bool[1 << 20];
@@ -141,7 +143,7 @@ public sealed class PingProbe
             }
         }
 
-        public void Answer(ushort sequence)
+        public void OnReply(ushort sequence)
         {
             lock (_sent)
             {
@@ -165,7 +167,7 @@ public sealed class PingProbe
             if (open)
                 longest = TimeSpan.FromTicks(Math.Max(longest.Ticks, Stopwatch.GetElapsedTime(_sent[last], _sent[^1]).Ticks));
 
-            return new Gap(address, _sent.Count, _sent.Count - answered.Count, longest) { IsOpen = open };
+            return new Gap(address, _sent.Count, _sent.Count - answered.Count, longest) { IsOngoing = open };
         }
     }
 }

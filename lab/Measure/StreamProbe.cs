@@ -5,47 +5,49 @@ using System.Net.Sockets;
 namespace HaActors.Lab.Measure;
 
 /// <summary>
-/// One TCP connection that lives long: asks for a page every 5 ms and waits for the answer with the patience of TCP itself. Only when the
-/// connection is reset or closed does it open another one, as often as it takes.
+/// Requests a page every 5 ms on one long-lived TCP connection, with no timeout other than TCP's own. Reconnects, as often as necessary,
+/// only if the connection is reset or closed.
 /// </summary>
 public sealed class StreamProbe
 {
     private static readonly byte[] Request = "GET / HTTP/1.1\r\nHost: lab\r\n\r\n"u8.ToArray();
     private static readonly byte[] Head = "HTTP/1.1 200"u8.ToArray();
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);      // between looks whether to stop; longest wait for a connection
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);      // between checks of the stop flag; also the connect timeout
 
     private readonly IPEndPoint _target;
-    private readonly TimeSpan _life;
+    private readonly TimeSpan _lifetime;
     private readonly NamespaceThread _thread;
-    private readonly byte[] _answer = new byte[4096];
-    private long _answeredAt = Stopwatch.GetTimestamp();
+    private readonly byte[] _response = new byte[4096];
+    private long _lastResponseAt = Stopwatch.GetTimestamp();
     private TimeSpan _longest;
-    private bool _isOpen;
-    private int _asked;
+    private bool _isOutageOngoing;
+    private int _responses;
     private int _broken;
     private volatile bool _stop;
 
-    private StreamProbe(string host, IPEndPoint target, TimeSpan life)
+    private StreamProbe(string host, IPEndPoint target, TimeSpan lifetime)
     {
         _target = target;
-        _life = life;
+        _lifetime = lifetime;
         _thread = NamespaceThread.Start(host, Run);
     }
 
-    /// <param name="life">After which a connection is closed and the next one opened; null: never.</param>
-    public static StreamProbe Start(string host, string address, int port, TimeSpan? life = null) =>
-        new(host, new IPEndPoint(IPAddress.Parse(address), port), life ?? TimeSpan.MaxValue);
+    /// <param name="lifetime">The time after which the connection is closed and reopened; null for never.</param>
+    public static StreamProbe Start(string host, string address, int port, TimeSpan? lifetime = null) =>
+        new(host, new IPEndPoint(IPAddress.Parse(address), port), lifetime ?? TimeSpan.MaxValue);
 
-    /// <summary>Asks it to end, without waiting.</summary>
+    /// <summary>Signals the probe to stop, without waiting.</summary>
     public void RequestStop() => _stop = true;
 
-    /// <summary>The longest time between two answers, whichever connection they came over; lost is how many connections broke.</summary>
+    /// <summary>
+    /// Returns the longest time between two responses on any connection. The lost count is the number of broken connections.
+    /// </summary>
     public Gap Stop()
     {
         _stop = true;
         _thread.Join();
-        return new Gap($"{_target.Address}", _asked, _broken, _longest) { IsOpen = _isOpen };
+        return new Gap($"{_target.Address}", _responses, _broken, _longest) { IsOngoing = _isOutageOngoing };
     }
 
     private void Run()
@@ -64,8 +66,8 @@ public sealed class StreamProbe
 
                 if (socket is not null && Exchange(socket))
                 {
-                    Note();
-                    if (Stopwatch.GetElapsedTime(opened) > _life)
+                    RecordResponse();
+                    if (Stopwatch.GetElapsedTime(opened) > _lifetime)
                     {
                         socket.Dispose();
                         socket = null;
@@ -76,27 +78,27 @@ public sealed class StreamProbe
             }
             catch (SocketException)
             {
-                // A connection that never was is none that broke.
+                // A failed connect does not count as a broken connection.
                 _broken += socket is null ? 0 : 1;
                 socket?.Dispose();
                 socket = null;
-                Thread.Sleep(Pause);    // refused at once, it would be tried without a rest
+                Thread.Sleep(Pause);    // avoids a busy loop when refused immediately
             }
         }
 
         socket?.Dispose();
-        var open = Stopwatch.GetElapsedTime(_answeredAt);
-        _isOpen = open > 4 * Look;
-        _longest = _isOpen && open > _longest ? open : _longest;
+        var open = Stopwatch.GetElapsedTime(_lastResponseAt);
+        _isOutageOngoing = open > 4 * PollInterval;
+        _longest = _isOutageOngoing && open > _longest ? open : _longest;
     }
 
-    private void Note()
+    private void RecordResponse()
     {
         var now = Stopwatch.GetTimestamp();
-        var without = Stopwatch.GetElapsedTime(_answeredAt, now);
-        _longest = without > _longest && _asked > 0 ? without : _longest;
-        _answeredAt = now;
-        _asked++;
+        var gap = Stopwatch.GetElapsedTime(_lastResponseAt, now);
+        _longest = gap > _longest && _responses > 0 ? gap : _longest;
+        _lastResponseAt = now;
+        _responses++;
     }
 
     private Socket? Open()
@@ -108,7 +110,7 @@ public sealed class StreamProbe
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            if (!socket.Poll(Look, SelectMode.SelectWrite) || !socket.Connected)
+            if (!socket.Poll(PollInterval, SelectMode.SelectWrite) || !socket.Connected)
             {
                 socket.Dispose();
                 return null;
@@ -123,19 +125,19 @@ public sealed class StreamProbe
         return socket;
     }
 
-    /// <returns>Whether it was answered before it is to stop.</returns>
+    /// <returns>True if the response arrived before the probe was stopped.</returns>
     private bool Exchange(Socket socket)
     {
         socket.Send(Request);
         for (var length = 0; !_stop;)
         {
-            if (!socket.Poll(Look, SelectMode.SelectRead))
+            if (!socket.Poll(PollInterval, SelectMode.SelectRead))
                 continue;
 
-            var read = socket.Receive(_answer.AsSpan(length));
+            var read = socket.Receive(_response.AsSpan(length));
             length += read > 0 ? read : throw new SocketException((int)SocketError.ConnectionReset);
-            if (length > Head.Length && _answer.AsSpan(0, length).EndsWith(PageServer.End))
-                return _answer.AsSpan().StartsWith(Head) ? true : throw new SocketException((int)SocketError.ConnectionReset);
+            if (length > Head.Length && _response.AsSpan(0, length).EndsWith(PageServer.ResponseSuffix))
+                return _response.AsSpan().StartsWith(Head) ? true : throw new SocketException((int)SocketError.ConnectionReset);
         }
 
         return false;

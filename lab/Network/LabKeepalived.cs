@@ -5,8 +5,8 @@ public static class LabKeepalived
 {
     public static bool IsInstalled => File.Exists("/usr/sbin/keepalived");
 
-    /// <param name="version">Of VRRP.</param>
-    /// <param name="instance">Lines of its <c>vrrp_instance</c>, beside the interface.</param>
+    /// <param name="version">The VRRP version.</param>
+    /// <param name="instance">The lines of its <c>vrrp_instance</c>, except the interface.</param>
     public static LabRouter Start(string host, int version, string instance)
     {
         var path = Path.Combine(LabNetwork.StateFolder, $"{host}-keepalived");
@@ -21,7 +21,7 @@ public static class LabKeepalived
             }
 
             """);
-        // A killed one leaves them behind, and another process may have its number by now: a new one would take that for itself running.
+        // A killed keepalived leaves its pid files. If the pid has been reused, a new one would conclude that it is already running.
         File.Delete($"{path}.pid");
         File.Delete($"{path}-vrrp.pid");
         return LabRouter.Start(host, "keepalived", "-n", "-l", "-P", "-f", $"{path}.conf", "-p", $"{path}.pid", "-r", $"{path}-vrrp.pid");

@@ -5,7 +5,7 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Lab.Network;
 
-/// <summary>The few system calls that .NET has no name for: network namespaces and signals.</summary>
+/// <summary>System calls that .NET does not expose, for network namespaces and signals.</summary>
 internal static partial class LabNative
 {
     private const int CloneNewNet = 0x40000000;     // linux/sched.h CLONE_NEWNET
@@ -18,7 +18,7 @@ internal static partial class LabNative
     public const int SigStop = 19;
     public const int SigContinue = 18;
 
-    /// <summary>Moves the calling thread, and no other, into a namespace of <c>ip netns</c>. Meant for threads that end there.</summary>
+    /// <summary>Moves only the calling thread into an <c>ip netns</c> namespace. The thread should stay there until it ends.</summary>
     public static void EnterNamespace(string name)
     {
         using var handle = File.OpenHandle($"/run/netns/{name}");
@@ -29,13 +29,15 @@ internal static partial class LabNative
     /// <summary>Sends a signal; a process that has ended already is not an error.</summary>
     public static void Signal(int process, int signal) => _ = kill(process, signal);
 
-    /// <summary>Has the calling thread run before ordinary ones and after a node's redundancy thread; without the privilege it stays as it is.</summary>
-    public static void HurryThread() => _ = sched_setscheduler(0, 1, 40);      // SCHED_FIFO, linux/sched.h
+    /// <summary>
+    /// Schedules the calling thread ahead of normal threads but below a node's redundancy thread. Has no effect without the privilege.
+    /// </summary>
+    public static void SetRealTimePriority() => _ = sched_setscheduler(0, 1, 40);      // SCHED_FIFO, linux/sched.h
 
-    /// <summary>Has the calling thread run when no ordinary one wants to.</summary>
-    public static void StepBack() => _ = setpriority(0, 0, 19);     // PRIO_PROCESS, bits/resource.h
+    /// <summary>Makes the calling thread yield to all normal threads.</summary>
+    public static void SetLowestPriority() => _ = setpriority(0, 0, 19);     // PRIO_PROCESS, bits/resource.h
 
-    /// <summary>Sleeps for part of a millisecond too, for which .NET's own sleep only yields: that keeps a processor busy.</summary>
+    /// <summary>Sleeps with sub-millisecond precision. For such short times .NET's sleep only yields, which keeps a CPU busy.</summary>
     public static void Sleep(TimeSpan time)
     {
         var duration = new TimeSpec { Seconds = (long)time.TotalSeconds, Nanoseconds = time.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick };

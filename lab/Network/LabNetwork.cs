@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace HaActors.Lab.Network;
 
 /// <summary>
-/// A switch and its hosts, made of network namespaces: the bridge and every cable live inside namespaces of the lab, so that
-/// nothing of the machine's own network is touched. Every name starts with <see cref="Prefix"/>.
+/// A switch and its hosts, built from network namespaces. The bridge and all links are inside the lab's namespaces, so the machine's own
+/// network is untouched. Every name starts with <see cref="Prefix"/>.
 /// </summary>
 public static class LabNetwork
 {
@@ -12,12 +12,12 @@ public static class LabNetwork
 
     private static readonly AsyncLocal<string?> ChosenName = new();
 
-    private const string First = "eth0";
-    private const string Second = "eth1";
+    private const string FirstInterface = "eth0";
+    private const string SecondInterface = "eth1";
 
     /// <summary>
-    /// Name of the lab, letters and digits: <c>halab</c>, or what HA_LAB says. Set, it holds for the caller and for the threads and tasks that it
-    /// starts from then on, so that one process can have several labs at a time.
+    /// The lab's alphanumeric name: the value of HA_LAB, or <c>halab</c>. Setting it affects the caller and the threads and tasks that it
+    /// starts later, so that one process can run several labs concurrently.
     /// </summary>
     public static string Name
     {
@@ -25,7 +25,7 @@ public static class LabNetwork
         set => ChosenName.Value = value;
     }
 
-    /// <summary>Start of the name of every namespace of the lab.</summary>
+    /// <summary>The prefix of the lab's namespace names.</summary>
     public static string Prefix => $"{Name}-";
 
     /// <summary>Where the lab keeps configurations, logs and process ids while it runs.</summary>
@@ -37,16 +37,16 @@ public static class LabNetwork
     public static string Namespace(string host) => Prefix + host;
 
     /// <exception cref="LabException">The process does not run as root.</exception>
-    public static void DemandRoot()
+    public static void EnsureRoot()
     {
         if (Environment.UserName != "root")
             throw new LabException("the lab makes network namespaces: run it as root (CAP_SYS_ADMIN, CAP_NET_ADMIN)");
     }
 
-    /// <exception cref="LabException">There is a lab of this name already.</exception>
-    public static void DemandNone()
+    /// <exception cref="LabException">A lab with this name already exists.</exception>
+    public static void EnsureNoLabExists()
     {
-        DemandName();
+        ValidateName();
         if (Namespaces().Count > 0)
             throw new LabException("a lab is there already: ./ha lab down removes it");
     }
@@ -54,21 +54,21 @@ public static class LabNetwork
     /// <summary>Makes the switch and one host per entry, with one interface <c>eth0</c> each.</summary>
     public static void Create(IReadOnlyDictionary<string, string> addressByHost)
     {
-        DemandNone();
+        EnsureNoLabExists();
         Directory.CreateDirectory(StateFolder);
         AddNamespace(Switch);
-        DropSwitchFilter();
-        AddSwitch(BridgeOf(First));
+        DisableBridgeNetfilter();
+        AddSwitch(BridgeOf(FirstInterface));
         foreach (var (host, address) in addressByHost)
         {
             AddNamespace(Namespace(host));
-            Connect(host, First, address);
+            Connect(host, FirstInterface, address);
         }
     }
 
-    /// <summary>Gives a host an interface with an address, and puts its cable into the switch of that interface.</summary>
-    /// <param name="networkInterface"><c>eth0</c>, or <c>eth1</c> where there is a second network.</param>
-    /// <param name="network">The interface whose switch it is; null: its own.</param>
+    /// <summary>Adds an interface with an address to a host and connects it to a switch.</summary>
+    /// <param name="networkInterface"><c>eth0</c>, or <c>eth1</c> if there is a second network.</param>
+    /// <param name="network">The interface whose switch to use; null for the new interface's own.</param>
     public static void Connect(string host, string networkInterface, string address, string? network = null)
     {
         var port = PortOf(host, networkInterface);
@@ -81,13 +81,13 @@ public static class LabNetwork
     /// <summary>Gives hosts a second interface, <c>eth1</c>, on a switch of its own.</summary>
     public static void AddSecondNetwork(IReadOnlyDictionary<string, string> addressByHost)
     {
-        AddSwitch(BridgeOf(Second));
+        AddSwitch(BridgeOf(SecondInterface));
         foreach (var (host, address) in addressByHost)
-            Connect(host, Second, address);
+            Connect(host, SecondInterface, address);
     }
 
-    /// <summary>Puts an interface of some hosts behind a switch that has no way to the others', or back.</summary>
-    public static void Split(IEnumerable<string> hosts, bool apart, string networkInterface = First)
+    /// <summary>Moves an interface of some hosts to an isolated switch, or back.</summary>
+    public static void Split(IEnumerable<string> hosts, bool apart, string networkInterface = FirstInterface)
     {
         var split = $"{BridgeOf(networkInterface)}-split";
         if (apart)
@@ -103,7 +103,7 @@ public static class LabNetwork
     /// <summary>Ends every process in the lab's namespaces and removes the namespaces and the state. Harmless when there is no lab.</summary>
     public static void Remove()
     {
-        DemandName();
+        ValidateName();
         var namespaces = Namespaces();
         foreach (var process in namespaces.SelectMany(ProcessesIn))
             LabNative.Signal(process, LabNative.SigKill);
@@ -115,8 +115,8 @@ public static class LabNetwork
             Directory.Delete(StateFolder, recursive: true);
     }
 
-    /// <summary>The name becomes part of a path that is deleted whole.</summary>
-    private static void DemandName()
+    /// <summary>The name becomes part of a path that is deleted recursively.</summary>
+    private static void ValidateName()
     {
         if (Name.Any(c => !char.IsAsciiLetterOrDigit(c)))
             throw new LabException($"HA_LAB = {Name}: must be letters and digits");
@@ -125,14 +125,14 @@ public static class LabNetwork
     /// <summary>Runs nftables commands on the switch.</summary>
     public static void FilterSwitch(string commands) => Ip("netns", "exec", Switch, "nft", commands);
 
-    /// <summary>Pulls or plugs a host's cable at the switch; the host sees its carrier go and come.</summary>
+    /// <summary>Unplugs or plugs in a host's cable at the switch, so that the host loses or regains carrier.</summary>
     public static void SetCable(string host, bool plugged) =>
         Ip("-n", Switch, "link", "set", "dev", host, plugged ? "up" : "down");
 
     /// <summary>
-    /// The addresses of one family that an interface of a host, and the links of virtual MACs on it, have at this moment; none if there is no such interface.
+    /// Returns the current addresses of one family on a host's interface and its virtual MAC links; empty if the interface does not exist.
     /// </summary>
-    public static IReadOnlySet<string> Addresses(string host, bool v6 = false, string networkInterface = First)
+    public static IReadOnlySet<string> Addresses(string host, bool v6 = false, string networkInterface = FirstInterface)
     {
         var (status, output, _) = Shell.Try("ip", "-n", Namespace(host), v6 ? "-6" : "-4", "-json", "addr", "show");
         if (status != 0)
@@ -140,20 +140,20 @@ public static class LabNetwork
 
         using var json = JsonDocument.Parse(output);
         return json.RootElement.EnumerateArray()
-            .Where(link => Is(link, "ifname", networkInterface) || (Is(link, "link", networkInterface) && !Is(link, "ifname", First) && !Is(link, "ifname", Second)))
+            .Where(link => Is(link, "ifname", networkInterface) || (Is(link, "link", networkInterface) && !Is(link, "ifname", FirstInterface) && !Is(link, "ifname", SecondInterface)))
             .SelectMany(link => link.GetProperty("addr_info").EnumerateArray())
             .Select(address => address.GetProperty("local").GetString()!)
             .ToHashSet();
 
-        // The other end of a cable is a "link" too: with -6 ip takes its number for one of this namespace.
+        // A veth peer is also a "link": with -6, ip resolves its index as if it were in this namespace.
         static bool Is(JsonElement link, string key, string wanted) => link.TryGetProperty(key, out var name) && name.GetString() == wanted;
     }
 
     /// <summary>
-    /// What planned moves could leave on a host: its rules, its routes, the addresses of its loopback interface, filters of its interfaces and the ARP
-    /// settings of eth0. The addresses of eth0 are not in it, nor are routes that follow from them, nor what a node has as long as it runs.
+    /// Returns the state that a planned move could leave on a host: rules, routes, loopback addresses, interface filters and the ARP
+    /// settings of eth0. Excludes the addresses of eth0, the routes derived from them, and the state that a node keeps while it runs.
     /// </summary>
-    public static string Traces(string host) => string.Join(
+    public static string HandoverState(string host) => string.Join(
         '\n',
         Shell.Run("ip", "-n", Namespace(host), "rule"),
         Shell.Run("ip", "-n", Namespace(host), "-6", "rule"),
@@ -164,7 +164,9 @@ public static class LabNetwork
         Shell.Try("ip", "netns", "exec", Namespace(host), "nft", "list", "ruleset", "netdev").Output,
         Shell.Run("ip", "netns", "exec", Namespace(host), "cat", "/proc/sys/net/ipv4/conf/eth0/arp_ignore", "/proc/sys/net/ipv4/conf/eth0/arp_announce"));
 
-    /// <summary>All rules, routes, addresses and packet filters of a host: what must be the same before a node's start and after its end.</summary>
+    /// <summary>
+    /// Returns all rules, routes, addresses and packet filters of a host. They must be the same before a node starts and after it stops.
+    /// </summary>
     public static string State(string host) => string.Join(
         '\n',
         Shell.Run("ip", "-n", Namespace(host), "rule"),
@@ -173,12 +175,12 @@ public static class LabNetwork
         Shell.Run("ip", "-n", Namespace(host), "-o", "-4", "addr"),
         Shell.Run("ip", "-n", Namespace(host), "-o", "-6", "addr"),
         Shell.Try("ip", "netns", "exec", Namespace(host), "nft", "list", "ruleset").Output,
-        Traces(host));
+        HandoverState(host));
 
-    /// <summary>Whether a host still looks for duplicates of an IPv6 address of its own (RFC 4862).</summary>
+    /// <summary>True if duplicate address detection (RFC 4862) is still running for an IPv6 address of the host.</summary>
     public static bool HasTentative(string host) => Shell.Run("ip", "-n", Namespace(host), "-6", "addr", "show", "tentative").Length > 0;
 
-    /// <summary>Which hardware address a host sends to, by the address that it resolved.</summary>
+    /// <summary>Returns a host's neighbour table: MAC addresses by IP address.</summary>
     public static IReadOnlyDictionary<string, string> Neighbours(string host)
     {
         using var json = JsonDocument.Parse(Shell.Run("ip", "-n", Namespace(host), "-4", "-json", "neigh", "show", "dev", "eth0"));
@@ -195,10 +197,11 @@ public static class LabNetwork
 
     private static string BridgeOf(string networkInterface) => $"br-{networkInterface}";
 
-    private static string PortOf(string host, string networkInterface) => networkInterface == First ? host : $"{host}-{networkInterface}";
+    private static string PortOf(string host, string networkInterface) => networkInterface == FirstInterface ? host : $"{host}-{networkInterface}";
 
-    // Where br_netfilter is loaded, a bridge shows each frame to the packet filter. A switch has none, and the hosts' programs would be charged for it.
-    private static void DropSwitchFilter() =>
+    // With br_netfilter loaded, a bridge passes each frame to the packet filter. A real switch does not, and the CPU time would be charged
+    // to the hosts' programs.
+    private static void DisableBridgeNetfilter() =>
         Shell.Run("ip", "netns", "exec", Switch, "sh", "-c", "for hook in /proc/sys/net/bridge/bridge-nf-call-*; do [ ! -e $hook ] || echo 0 >$hook; done");
 
     private static void AddSwitch(string name)

@@ -5,16 +5,16 @@ using HaActors.Lab.Measure;
 namespace HaActors.Lab.Network;
 
 /// <summary>One machine of the lab: a real <c>haactors node</c> process in a namespace, with its configuration and log.</summary>
-/// <param name="name">Node name; also the host name in <see cref="LabNetwork"/>.</param>
-/// <param name="address">Its own address.</param>
+/// <param name="name">The node name, which is also the host name in <see cref="LabNetwork"/>.</param>
+/// <param name="address">The node's own address.</param>
 /// <param name="programs">See <see cref="Programs"/>.</param>
-/// <param name="clusterAddress">Where it talks to its peers, on <c>eth1</c>; null: at its own address.</param>
+/// <param name="clusterAddress">The address for cluster traffic, on <c>eth1</c>; null to use the node's own address.</param>
 public sealed class LabNode(string name, string address, string programs, string? clusterAddress = null) : IDisposable
 {
-    /// <summary>Of the status pages, on loopback.</summary>
+    /// <summary>The loopback port of the status pages.</summary>
     public const int PagesPort = 9000;
 
-    /// <summary>What systemd gives a node, NAME=VALUE.</summary>
+    /// <summary>The environment that systemd gives a node, as NAME=VALUE.</summary>
     private static readonly string[] UnitEnvironment = ReadUnit("Environment=");
 
     private Process? _process;
@@ -25,22 +25,22 @@ public sealed class LabNode(string name, string address, string programs, string
 
     public string ClusterAddress => clusterAddress ?? address;
 
-    /// <summary>Folder that has haactors and pbm; another one counts from the next start on.</summary>
+    /// <summary>The folder that contains haactors and pbm. A change takes effect at the next start.</summary>
     public string Programs { get; set; } = programs;
 
-    /// <summary>Its programs are of an earlier version, which knows fewer keys; for the next <see cref="WriteConfig"/>.</summary>
-    public bool IsEarlier { get; set; }
+    /// <summary>True if the programs are an earlier version that supports fewer keys. Affects the next <see cref="WriteConfig"/>.</summary>
+    public bool IsEarlierVersion { get; set; }
 
-    /// <summary>What the node printed, of all its starts.</summary>
+    /// <summary>The path of the node's output, across all its starts.</summary>
     public string Log => Path.Combine(LabNetwork.StateFolder, $"{name}.log");
 
-    /// <summary>NAME=VALUE of environment variables for the process, from its next start on.</summary>
+    /// <summary>Environment variables as NAME=VALUE, applied at the next start.</summary>
     public List<string> Environment { get; } = [];
 
-    /// <summary>USER:PASSWORD of its pages, as <c>ha.admin.http.auth</c> has it; null: they are for everybody.</summary>
+    /// <summary>USER:PASSWORD for the status pages, as in <c>ha.admin.http.auth</c>; null if they need no authentication.</summary>
     public string? Login { get; set; }
 
-    /// <summary>Path of its own configuration.</summary>
+    /// <summary>The path of the node's own configuration.</summary>
     public string Config => Path.Combine(LabNetwork.StateFolder, $"{name}.conf");
 
     /// <summary>Writes the node's own file; everything shared is in the included one.</summary>
@@ -50,7 +50,7 @@ public sealed class LabNode(string name, string address, string programs, string
         ha.node { name = {{name}}, interface = {{(clusterAddress is null ? "eth0" : "eth1")}}, address = {{ClusterAddress}} }
         ha.vip-defaults.interface = eth0
         ha.admin.http.bind = "127.0.0.1:{{PagesPort}}"
-        {{(IsEarlier ? "" : $"ha.admin.pbm.socket = \"{Path.Combine(LabNetwork.StateFolder, $"{name}.pbm")}\"")}}
+        {{(IsEarlierVersion ? "" : $"ha.admin.pbm.socket = \"{Path.Combine(LabNetwork.StateFolder, $"{name}.pbm")}\"")}}
         {{own}}
 
         """);
@@ -59,10 +59,10 @@ public sealed class LabNode(string name, string address, string programs, string
     public void UseStateFolder() =>
         Environment.Add($"STATE_DIRECTORY={Directory.CreateDirectory(Path.Combine(LabNetwork.StateFolder, $"{name}.state")).FullName}");
 
-    /// <param name="wrapper">Program, with its arguments, that starts the node in its stead; empty: none.</param>
+    /// <param name="wrapper">A program and its arguments through which to start the node; empty for none.</param>
     public void Start(params string[] wrapper)
     {
-        // Who runs us may ignore SIGHUP, as nohup does; .NET leaves a signal ignored that was so at its start.
+        // The lab may have been started with SIGHUP ignored, as by nohup, and .NET keeps ignoring such a signal.
         _process = Shell.Start(
             Log,
             "ip",
@@ -70,14 +70,14 @@ public sealed class LabNode(string name, string address, string programs, string
         File.WriteAllText(Path.Combine(LabNetwork.StateFolder, $"{name}.pid"), $"{_process.Id}\n");
     }
 
-    /// <summary>SIGKILL: what a crash or the kernel's out-of-memory killer does.</summary>
+    /// <summary>Sends SIGKILL, to simulate a crash or the OOM killer.</summary>
     public void Kill()
     {
         LabNative.Signal(Running.Id, LabNative.SigKill);
         Running.WaitForExit();
     }
 
-    /// <summary>SIGSTOP, and SIGCONT after a while: the machine answers meanwhile, the process does not.</summary>
+    /// <summary>Sends SIGSTOP, then SIGCONT after a delay. Meanwhile the kernel responds but the process does not.</summary>
     public void Pause(TimeSpan time)
     {
         LabNative.Signal(Running.Id, LabNative.SigStop);
@@ -85,8 +85,8 @@ public sealed class LabNode(string name, string address, string programs, string
         LabNative.Signal(Running.Id, LabNative.SigContinue);
     }
 
-    /// <summary>SIGTERM, and the exit status that the node ends with.</summary>
-    /// <exception cref="LabException">It is still running after 30 s.</exception>
+    /// <summary>Sends SIGTERM and returns the node's exit status.</summary>
+    /// <exception cref="LabException">The node is still running after 30 s.</exception>
     public int Stop()
     {
         LabNative.Signal(Running.Id, LabNative.SigTerm);
@@ -95,8 +95,8 @@ public sealed class LabNode(string name, string address, string programs, string
             : throw new LabException($"{name}: still running 30 s after SIGTERM; its log: {Log}");
     }
 
-    /// <summary>As <see cref="Stop"/>, while another version of the program keeps the connections.</summary>
-    /// <param name="programs">Folder of that version.</param>
+    /// <summary>Like <see cref="Stop"/>, but another version of the program keeps the connections alive.</summary>
+    /// <param name="programs">The folder of that version.</param>
     public int HandOver(string programs)
     {
         var process = Running.Id;
@@ -118,8 +118,8 @@ public sealed class LabNode(string name, string address, string programs, string
     }
 
     /// <summary>
-    /// A row of what <c>pbm … show -o json</c> prints for every element of its array; empty while the node does not answer. From the node's pages:
-    /// who waits asks again and again, and each run of pbm costs as much of a processor as some seconds of a node.
+    /// Returns the rows that <c>pbm … show -o json</c> would print; empty while the node does not respond. Uses the status pages, because
+    /// callers poll and each pbm run costs as much CPU as several seconds of a node.
     /// </summary>
     public IReadOnlyList<IReadOnlyDictionary<string, string>> Show(string palette)
     {
@@ -133,7 +133,7 @@ public sealed class LabNode(string name, string address, string programs, string
             .ToList();
     }
 
-    /// <summary>Runs the management client beside the node.</summary>
+    /// <summary>Runs the management client in the node's namespace.</summary>
     public (int Status, string Output, string Error) Pbm(params string[] arguments) =>
         Shell.Try("ip", ["netns", "exec", LabNetwork.Namespace(name), Path.Combine(Programs, "pbm"), "127.0.0.1:9110", .. arguments]);
 

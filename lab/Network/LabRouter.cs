@@ -2,18 +2,18 @@ using System.Diagnostics;
 
 namespace HaActors.Lab.Network;
 
-/// <summary>A program on a host of the lab that floats an address and is not ours.</summary>
+/// <summary>A third-party program that manages a virtual address on a lab host.</summary>
 public sealed class LabRouter : IDisposable
 {
-    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(15);
 
     private readonly Process _process;
     private readonly string _log;
-    private bool _isOver;
+    private bool _isDisposed;
 
     private LabRouter(Process process, string log) => (_process, _log) = (process, log);
 
-    /// <summary>What it said so far.</summary>
+    /// <summary>The program's output so far.</summary>
     public string Log => File.Exists(_log) ? File.ReadAllText(_log) : "";
 
     /// <param name="command">The program and its arguments.</param>
@@ -23,18 +23,19 @@ public sealed class LabRouter : IDisposable
         return new LabRouter(Shell.Start(log, "ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]), log);
     }
 
-    /// <summary>SIGTERM: it gives its address up in its own way.</summary>
+    /// <summary>Sends SIGTERM, so that the program releases its address normally.</summary>
     public void Stop()
     {
         LabNative.Signal(_process.Id, LabNative.SigTerm);
-        if (!_process.WaitForExit(StopLimit))
-            throw new LabException($"it did not end within {StopLimit.TotalSeconds:0} s of SIGTERM; its log: {_log}");
+        if (!_process.WaitForExit(StopTimeout))
+            throw new LabException($"it did not end within {StopTimeout.TotalSeconds:0} s of SIGTERM; its log: {_log}");
     }
 
-    /// <summary>SIGKILL to it and its children: nothing is said to anybody, and the address stays.</summary>
+    /// <summary>Sends SIGKILL to the program and its children. No peer is notified, and the address stays configured.</summary>
     public void Kill()
     {
-        // Stopped first: awake it would start a child again, and killed before its child it would have that take leave of the others.
+        // Suspend the parent first. Otherwise it would restart a killed child, or, if killed first, its child would notify the peers while
+        // shutting down.
         LabNative.Signal(_process.Id, LabNative.SigStop);
         foreach (var child in File.ReadAllText($"/proc/{_process.Id}/task/{_process.Id}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
             LabNative.Signal(int.Parse(child), LabNative.SigKill);
@@ -44,9 +45,9 @@ public sealed class LabRouter : IDisposable
 
     public void Dispose()
     {
-        if (_isOver)
+        if (_isDisposed)
             return;
-        _isOver = true;
+        _isDisposed = true;
         if (!_process.HasExited)
             Stop();
         _process.Dispose();

@@ -6,7 +6,7 @@ public static class LabUcarp
     public static bool IsInstalled => File.Exists("/usr/sbin/ucarp");
 
     /// <param name="source">The host's own address.</param>
-    /// <param name="options">Beside interface, source, address and preference.</param>
+    /// <param name="options">Options in addition to interface, source, address and preference.</param>
     public static LabRouter Start(string host, string source, string address, params string[] options)
     {
         return LabRouter.Start(

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace HaActors.Lab.Network;
 
-/// <summary>What the lab could not do, as one sentence for the person at the terminal.</summary>
+/// <summary>A lab failure, with a one-sentence message for the user.</summary>
 public sealed class LabException(string message) : Exception(message);
 
 /// <summary>Runs programs and reads what they print. No shell is involved: arguments are passed as they are.</summary>
@@ -18,7 +18,7 @@ public static class Shell
             : throw new LabException($"{program} {string.Join(' ', arguments)}: exit status {status}: {error.Trim()}");
     }
 
-    /// <summary>As <see cref="Run"/>, for programs whose failure is an answer.</summary>
+    /// <summary>Like <see cref="Run"/>, but returns a non-zero exit status instead of throwing.</summary>
     public static (int Status, string Output, string Error) Try(string program, params string[] arguments)
     {
         using var process = Process.Start(new ProcessStartInfo(program, arguments)
@@ -33,20 +33,20 @@ public static class Shell
         if (!process.WaitForExit(TimeSpan.FromMinutes(1)))
         {
             process.Kill(entireProcessTree: true);
-            throw new LabException($"{program} {string.Join(' ', arguments)}: not ended after a minute{Heard(output)}{Heard(error)}");
+            throw new LabException($"{program} {string.Join(' ', arguments)}: not ended after a minute{DescribeOutput(output)}{DescribeOutput(error)}");
         }
 
         return (process.ExitCode, output.Result, error.Result);
     }
 
-    // A program that it has started may still have the other end.
-    private static string Heard(Task<string> text) => text.Wait(TimeSpan.FromSeconds(1)) && text.Result.Trim() is { Length: > 0 } said ? $"; it printed: {said}" : "";
+    // A child of the program may still hold the pipe open.
+    private static string DescribeOutput(Task<string> text) => text.Wait(TimeSpan.FromSeconds(1)) && text.Result.Trim() is { Length: > 0 } printed ? $"; it printed: {printed}" : "";
 
     /// <summary>
-    /// Starts a program that outlives this one, its output appended to a file. It has a session of its own, as services have: the kernel shares processors
-    /// out by sessions, and the programs of a lab would have one share together.
+    /// Starts a program that outlives this one and appends its output to a file. Like a service, it gets its own session: the kernel
+    /// divides CPU time by session, so the lab's programs would otherwise share one portion.
     /// </summary>
-    /// <returns>Its process id; the wrapping shell and setsid replace themselves by the program.</returns>
+    /// <returns>The process. The wrapping shell and setsid replace themselves with the program.</returns>
     public static Process Start(string log, string program, params string[] arguments)
     {
         var start = new ProcessStartInfo("sh") { UseShellExecute = false };

@@ -4,54 +4,54 @@ using HaActors.Lab.Network.Rough;
 
 namespace HaActors.Lab.Story;
 
-/// <summary>Trouble on the network of nodes that run, and every time in which two of them answered for one address.</summary>
-/// <param name="interval">Between adverts for an address.</param>
-/// <param name="heldUp">Asked at the start of each step, and when a bound seems to be broken; null: nothing can be held up.</param>
-public sealed class ChaosRun(RoughSwitch network, Func<string, TimeSpan> interval, HeldUp? heldUp = null)
+/// <summary>Injects network faults between running nodes and records every period in which two of them replied for one address.</summary>
+/// <param name="interval">Returns the advert interval of an address.</param>
+/// <param name="stalls">Queried at the start of each step and when a bound appears to be exceeded; null if nodes cannot stall.</param>
+public sealed class ChaosRun(FaultInjectingSwitch network, Func<string, TimeSpan> interval, NodeStallMonitor? stalls = null)
 {
-    private readonly List<(string Step, DoubleAnswer Seen)> _seen = [];
+    private readonly List<(string Step, ArpConflict Seen)> _conflicts = [];
 
-    /// <summary>Those that lasted for longer than the protocol explains, each as a sentence with its bound.</summary>
-    public IReadOnlyList<string> Broken =>
-        [.. _seen.Where(one => one.Seen.Length > Bound(one.Seen)).Select(one => $"{one.Step}: {one.Seen}; the bound is {Bound(one.Seen).TotalMilliseconds:0} ms")];
+    /// <summary>One message, including the bound, for each conflict that lasted longer than the protocol allows.</summary>
+    public IReadOnlyList<string> Violations =>
+        [.. _conflicts.Where(one => one.Seen.Duration > MaxAllowedDuration(one.Seen)).Select(one => $"{one.Step}: {one.Seen}; the bound is {MaxAllowedDuration(one.Seen).TotalMilliseconds:0} ms")];
 
-    /// <summary>The longest that was added to a bound because a node was held up itself; zero: never.</summary>
-    public TimeSpan HeldUp { get; private set; }
+    /// <summary>The longest node stall that was added to a bound; zero if there was none.</summary>
+    public TimeSpan LongestStall { get; private set; }
 
-    /// <summary>How many there were, the longest of them, and the longest beside its bound.</summary>
-    /// <param name="step">Only in this one.</param>
-    /// <param name="address">Only of this one.</param>
+    /// <summary>Describes the number of conflicts, the longest one, and the one closest to its bound.</summary>
+    /// <param name="step">Filters by step.</param>
+    /// <param name="address">Filters by address.</param>
     public string Summary(string? step = null, string? address = null)
     {
-        var seen = _seen.Where(one => step is null || one.Step == step).Select(one => one.Seen).Where(one => address is null || one.Address == address).ToList();
+        var seen = _conflicts.Where(one => step is null || one.Step == step).Select(one => one.Seen).Where(one => address is null || one.Address == address).ToList();
         if (seen.Count == 0)
             return "never two answers";
 
-        var longest = seen.MaxBy(one => one.Length)!;
-        var nearest = seen.MaxBy(one => one.Length / Bound(one))!;
-        return $"{seen.Count} times two answers, the longest {longest.Length.TotalMilliseconds:0} of {Bound(longest).TotalMilliseconds:0} ms"
-            + $" ({longest.Lost} adverts lost), the nearest to its bound {nearest.Length.TotalMilliseconds:0} of {Bound(nearest).TotalMilliseconds:0} ms";
+        var longest = seen.MaxBy(one => one.Duration)!;
+        var nearest = seen.MaxBy(one => one.Duration / MaxAllowedDuration(one))!;
+        return $"{seen.Count} times two answers, the longest {longest.Duration.TotalMilliseconds:0} of {MaxAllowedDuration(longest).TotalMilliseconds:0} ms"
+            + $" ({longest.LostAdverts} adverts lost), the nearest to its bound {nearest.Duration.TotalMilliseconds:0} of {MaxAllowedDuration(nearest).TotalMilliseconds:0} ms";
     }
 
-    /// <summary>Makes trouble for a while.</summary>
-    public void Play(ChaosStep step, TimeSpan length)
+    /// <summary>Applies the faults of a step for the given time.</summary>
+    public void Inject(ChaosStep step, TimeSpan length)
     {
-        _ = heldUp?.SinceLastAsked();
-        network.Set(step.Trouble);
+        _ = stalls?.PollWorstStall();
+        network.SetFaults(step.Fault);
         Thread.Sleep(length);
-        Take(step.Name);
+        CollectConflicts(step.Name);
     }
 
-    /// <summary>Ends the trouble and waits until every address has been answered for by exactly one machine for a second.</summary>
-    /// <returns>Whether that came about within the limit.</returns>
-    public bool Heal(ChaosStep after, TimeSpan limit)
+    /// <summary>Removes the faults and waits until exactly one host has replied for each address for a second.</summary>
+    /// <returns>False on timeout.</returns>
+    public bool Heal(ChaosStep after, TimeSpan timeout)
     {
-        network.Set(ChaosStep.Calm.Trouble);
+        network.SetFaults(ChaosStep.NoFaults.Fault);
         var start = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(start) < limit)
+        while (Stopwatch.GetElapsedTime(start) < timeout)
         {
             Thread.Sleep(TimeSpan.FromSeconds(1));
-            var (none, one, more) = Take($"after {after.Name}");
+            var (none, one, more) = CollectConflicts($"after {after.Name}");
             if (none == 0 && more == 0 && one > 0)
                 return true;
         }
@@ -59,20 +59,20 @@ public sealed class ChaosRun(RoughSwitch network, Func<string, TimeSpan> interva
         return false;
     }
 
-    private (long None, long One, long More) Take(string step)
+    private (long None, long One, long More) CollectConflicts(string step)
     {
-        var (doubles, rounds) = network.Take();
-        if (heldUp is not null && doubles.Any(seen => seen.Length > Bound(seen)))
+        var (conflicts, rounds) = network.TakeConflicts();
+        if (stalls is not null && conflicts.Any(seen => seen.Duration > MaxAllowedDuration(seen)))
         {
-            var late = heldUp.SinceLastAsked();
-            HeldUp = late > HeldUp ? late : HeldUp;
-            doubles = [.. doubles.Select(seen => seen.Length > Bound(seen) ? seen with { Late = seen.Late + late } : seen)];
+            var late = stalls.PollWorstStall();
+            LongestStall = late > LongestStall ? late : LongestStall;
+            conflicts = [.. conflicts.Select(seen => seen.Duration > MaxAllowedDuration(seen) ? seen with { ExtraDelay = seen.ExtraDelay + late } : seen)];
         }
 
-        _seen.AddRange(doubles.Select(seen => (step, seen)));
+        _conflicts.AddRange(conflicts.Select(seen => (step, seen)));
         return rounds;
     }
 
-    // A frame that was held when the trouble ended is still on its way.
-    private TimeSpan Bound(DoubleAnswer seen) => seen.Bound(interval(seen.Address), ChaosStep.Jitter);
+    // A frame that was delayed when the faults ended may still be in flight.
+    private TimeSpan MaxAllowedDuration(ArpConflict seen) => seen.MaxAllowedDuration(interval(seen.Address), ChaosStep.Jitter);
 }

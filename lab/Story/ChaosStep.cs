@@ -2,30 +2,31 @@ using HaActors.Lab.Network.Rough;
 
 namespace HaActors.Lab.Story;
 
-/// <summary>One kind of trouble between hosts.</summary>
-/// <param name="Name">For people.</param>
-/// <param name="Trouble">What becomes of frames from one host to another.</param>
-public sealed record ChaosStep(string Name, Func<string, string, Trouble> Trouble)
+/// <summary>One kind of network fault between hosts.</summary>
+/// <param name="Name">The display name.</param>
+/// <param name="Fault">Returns the fault for frames from one host to another.</param>
+public sealed record ChaosStep(string Name, Func<string, string, LinkFault> Fault)
 {
-    /// <summary>The longest that a step holds a frame.</summary>
+    /// <summary>The longest delay that any step applies.</summary>
     public static readonly TimeSpan Jitter = TimeSpan.FromMilliseconds(50);
 
     private const double Loss = 0.3;
 
-    /// <summary>Nothing is wrong.</summary>
-    public static readonly ChaosStep Calm = new("calm", (_, _) => Network.Rough.Trouble.None);
+    public static readonly ChaosStep NoFaults = new("calm", (_, _) => Network.Rough.LinkFault.None);
 
-    /// <summary>Frames of every pair are lost, held, or both.</summary>
+    /// <summary>Steps that drop frames, delay them, or both, between all hosts.</summary>
     public static IReadOnlyList<ChaosStep> Everywhere { get; } =
     [
-        new("30 % loss", (_, _) => new Trouble(Loss)),
-        new("50 ms jitter", (_, _) => new Trouble(0, Jitter)),
-        new("30 % loss and 50 ms jitter", (_, _) => new Trouble(Loss, Jitter)),
+        new("30 % loss", (_, _) => new LinkFault(Loss)),
+        new("50 ms jitter", (_, _) => new LinkFault(0, Jitter)),
+        new("30 % loss and 50 ms jitter", (_, _) => new LinkFault(Loss, Jitter)),
     ];
 
-    /// <summary>What can befall one host: it hears nobody, is heard by nobody, hears and is heard by all but one, or is alone.</summary>
-    /// <param name="other">The one that it is cut off from in one direction.</param>
-    public static IReadOnlyList<ChaosStep> Of(string host, string other) =>
+    /// <summary>
+    /// Steps that affect one host: it receives nothing, its frames reach no host, it misses the frames of one host, or it is isolated.
+    /// </summary>
+    /// <param name="other">The host from which it is cut off in one direction.</param>
+    public static IReadOnlyList<ChaosStep> ForHost(string host, string other) =>
     [
         new($"{host} hears nobody", (_, to) => CutIf(to == host)),
         new($"nobody hears {host}", (from, _) => CutIf(from == host)),
@@ -33,8 +34,8 @@ public sealed record ChaosStep(string Name, Func<string, string, Trouble> Troubl
         Alone(host),
     ];
 
-    /// <summary>One host on one side, all others on the other.</summary>
+    /// <summary>Isolates one host from all others.</summary>
     public static ChaosStep Alone(string host) => new($"{host} alone", (from, to) => CutIf(from == host || to == host));
 
-    private static Trouble CutIf(bool cut) => cut ? Network.Rough.Trouble.Cut : Network.Rough.Trouble.None;
+    private static LinkFault CutIf(bool cut) => cut ? Network.Rough.LinkFault.Cut : Network.Rough.LinkFault.None;
 }

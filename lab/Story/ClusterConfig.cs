@@ -3,14 +3,14 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Story;
 
-/// <summary>The configuration that the nodes of a lab share. It sets no timing: the lab shows the defaults.</summary>
+/// <summary>The configuration that the nodes of a lab share. It sets no timing, so that the lab tests the defaults.</summary>
 internal static class ClusterConfig
 {
     public const int FirstServerPort = 8081;
     private const int ClusterPort = 4053;
     private const int FirstVrid = 51;
 
-    /// <param name="addresses">Of each VIP, with their prefix lengths.</param>
+    /// <param name="addresses">The addresses of each VIP, with their prefix lengths.</param>
     public static string Text(IReadOnlyList<LabNode> nodes, IReadOnlyList<IReadOnlyList<string>> addresses)
     {
         var text = new StringBuilder();

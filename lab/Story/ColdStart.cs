@@ -4,8 +4,8 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Story;
 
 /// <summary>
-/// Clusters from nothing: all nodes at once, ten times; ten random subsets in random order with random pauses, the first seed often dead;
-/// and halves that start apart. HA_LAB_SEED repeats the random ones.
+/// Forms clusters from scratch: all nodes together, ten times; ten random subsets in random order with random pauses, often without the
+/// first seed; and two groups that start partitioned. HA_LAB_SEED reproduces the random trials.
 /// </summary>
 internal static class ColdStart
 {
@@ -15,93 +15,93 @@ internal static class ColdStart
     private const int Trials = 10;
 
     // DESIGN, cold start.
-    private static readonly TimeSpan OwnedLimit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan ClusterLimit = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxTimeToOwn = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxTimeToCluster = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
 
-    public static void Tell(StoryTeller story, LabSite site)
+    public static void Run(ScenarioReporter reporter, LabSite site)
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("HA_LAB_SEED"), out var given) ? given : Random.Shared.Next();
         var random = new Random(seed);
         var results = new List<(TimeSpan Owned, TimeSpan Cluster)>();
-        story.Step("All nodes at once");
+        reporter.Step("All nodes at once");
         for (var trial = 0; trial < Trials; trial++)
-            results.Add(Try(story, site, [.. site.Nodes.Select(node => (node, TimeSpan.Zero))]));
+            results.Add(RunTrial(reporter, site, [.. site.Nodes.Select(node => (node, TimeSpan.Zero))]));
 
-        story.Step($"Random subsets in random order; HA_LAB_SEED={seed} repeats them");
+        reporter.Step($"Random subsets in random order; HA_LAB_SEED={seed} repeats them");
         for (var trial = 0; trial < Trials; trial++)
         {
             var order = site.Nodes.OrderBy(_ => random.Next()).Take(random.Next(1, site.Nodes.Count + 1)).ToList();
-            results.Add(Try(story, site, [.. order.Select((node, i) => (node, i == 0 ? TimeSpan.Zero : LongestPause * random.NextDouble()))]));
+            results.Add(RunTrial(reporter, site, [.. order.Select((node, i) => (node, i == 0 ? TimeSpan.Zero : MaxPause * random.NextDouble()))]));
         }
 
-        story.Say($"worst: owned after {results.Max(result => result.Owned).TotalSeconds:0.0} s, one cluster {results.Max(result => result.Cluster).TotalSeconds:0.0} s after the last start");
+        reporter.Log($"worst: owned after {results.Max(result => result.Owned).TotalSeconds:0.0} s, one cluster {results.Max(result => result.Cluster).TotalSeconds:0.0} s after the last start");
         foreach (var first in new[] { 1, 2 })
-            Merge(story, site, [.. site.Nodes.Take(first)], [.. site.Nodes.Skip(first)]);
+            Merge(reporter, site, [.. site.Nodes.Take(first)], [.. site.Nodes.Skip(first)]);
     }
 
     /// <param name="starts">Nodes in order, each with the pause before it.</param>
-    private static (TimeSpan Owned, TimeSpan Cluster) Try(StoryTeller story, LabSite site, List<(LabNode Node, TimeSpan Pause)> starts)
+    private static (TimeSpan Owned, TimeSpan Cluster) RunTrial(ScenarioReporter reporter, LabSite site, List<(LabNode Node, TimeSpan Pause)> starts)
     {
         List<LabNode> nodes = [.. starts.Select(start => start.Node)];
         var first = Stopwatch.GetTimestamp();
         TimeSpan? owned = null;
-        void Look() => owned ??= site.HoldAll(nodes) ? Stopwatch.GetElapsedTime(first) : null;
+        void PollOwnership() => owned ??= site.HoldAll(nodes) ? Stopwatch.GetElapsedTime(first) : null;
         foreach (var (node, pause) in starts)
         {
             for (var since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since) < pause; Thread.Sleep(20))
-                Look();
+                PollOwnership();
 
             node.Start();
         }
 
         var last = Stopwatch.GetTimestamp();
-        while (owned is null && Stopwatch.GetElapsedTime(first) < Limit)
+        while (owned is null && Stopwatch.GetElapsedTime(first) < WaitTimeout)
         {
-            Look();
+            PollOwnership();
             Thread.Sleep(20);
         }
 
-        while (!LabSite.IsOneCluster(nodes) && Stopwatch.GetElapsedTime(last) < Limit)
+        while (!LabSite.IsOneCluster(nodes) && Stopwatch.GetElapsedTime(last) < WaitTimeout)
             Thread.Sleep(20);
 
         var cluster = Stopwatch.GetElapsedTime(last);
         var names = string.Join(' ', starts.Select(start => start.Pause == TimeSpan.Zero ? start.Node.Name : $"+{start.Pause.TotalSeconds:0.0}s {start.Node.Name}"));
-        story.Check(
-            owned <= OwnedLimit && cluster <= ClusterLimit,
+        reporter.Check(
+            owned <= MaxTimeToOwn && cluster <= MaxTimeToCluster,
             $"{names}: owned after {owned?.TotalSeconds ?? double.PositiveInfinity:0.0} s, one cluster {cluster.TotalSeconds:0.0} s after the last start");
         if (!site.IsEven(nodes))
-            story.Require(Limit, "one owner each, even", () => site.IsEven(nodes));
+            reporter.Require(WaitTimeout, "one owner each, even", () => site.IsEven(nodes));
 
-        End(site, nodes);
-        return (owned ?? Limit, cluster);
+        KillAll(site, nodes);
+        return (owned ?? WaitTimeout, cluster);
     }
 
-    private static void Merge(StoryTeller story, LabSite site, List<LabNode> some, List<LabNode> others)
+    private static void Merge(ScenarioReporter reporter, LabSite site, List<LabNode> some, List<LabNode> others)
     {
-        story.Step($"{some.Count} and {others.Count} nodes that start apart");
+        reporter.Step($"{some.Count} and {others.Count} nodes that start apart");
         LabSite.BlockClusterPort(some, others);
         foreach (var node in site.Nodes)
             node.Start();
 
-        story.Require(Limit, "two clusters", () => LabSite.IsOneCluster(some) && LabSite.IsOneCluster(others));
-        story.Await(Limit, "one owner each", () => site.Holders().Count == site.Addresses.Count);
+        reporter.Require(WaitTimeout, "two clusters", () => LabSite.IsOneCluster(some) && LabSite.IsOneCluster(others));
+        reporter.Await(WaitTimeout, "one owner each", () => site.Holders().Count == site.Addresses.Count);
         LabSite.UnblockClusterPort(some);
-        story.Require(Limit, "one cluster since they can reach each other", () => LabSite.IsOneCluster(site.Nodes));
-        story.Require(Limit, "one owner each, even", () => site.IsEven(site.Nodes));
-        End(site, [.. site.Nodes]);
+        reporter.Require(WaitTimeout, "one cluster since they can reach each other", () => LabSite.IsOneCluster(site.Nodes));
+        reporter.Require(WaitTimeout, "one owner each, even", () => site.IsEven(site.Nodes));
+        KillAll(site, [.. site.Nodes]);
     }
 
-    // As a power cut would: nothing is handed over, nothing is remembered.
-    private static void End(LabSite site, List<LabNode> nodes)
+    // Simulates a power cut: no handover and no saved state.
+    private static void KillAll(LabSite site, List<LabNode> nodes)
     {
         nodes.ForEach(node => node.Kill());
         var gone = Stopwatch.GetTimestamp();
-        while (nodes.Any(node => site.Held(node).Count > 0))
+        while (nodes.Any(node => site.VipsOn(node).Count > 0))
         {
-            if (Stopwatch.GetElapsedTime(gone) > Limit)
+            if (Stopwatch.GetElapsedTime(gone) > WaitTimeout)
                 throw new LabException("addresses of killed nodes do not go away");
 
             Thread.Sleep(20);

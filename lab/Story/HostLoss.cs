@@ -1,14 +1,14 @@
 namespace HaActors.Lab.Story;
 
-/// <summary>The loss of a host, ten times over: the worst gap is what counts.</summary>
+/// <summary>Disconnects a host ten times and checks the worst outage.</summary>
 internal static class HostLoss
 {
     private const int Trials = 10;
 
-    public static void Tell(StoryTeller story, LabSite site)
+    public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        ThreeNodes.Start(story, site);
+        ThreeNodes.Start(reporter, site);
         for (var trial = 0; trial < Trials; trial++)
-            ThreeNodes.CutLink(story, site, site.Nodes[trial % site.Nodes.Count]);
+            ThreeNodes.CutLink(reporter, site, site.Nodes[trial % site.Nodes.Count]);
     }
 }

@@ -4,134 +4,135 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Story;
 
 /// <summary>
-/// A pair of routers that share an address is replaced machine by machine, and comes back the same way, as docs/moving.md has it: keepalived with either
-/// version of VRRP, and ucarp.
+/// Replaces a pair of routers that share an address machine by machine, and reverts the same way, following docs/moving.md. Covers
+/// keepalived with both VRRP versions, and ucarp.
 /// </summary>
 internal static class Migration
 {
     public const int Nodes = 2;
     public const int Addresses = 1;
 
-    // What a takeover by the others costs: they advert, the former owner yields, and only then they add the address. ucarp takes it off by a script.
-    private static readonly TimeSpan Handover = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Script = TimeSpan.FromSeconds(1);
+    // The cost of a takeover by the other routers: they advertise, the previous owner yields, and only then do they add the address. ucarp
+    // removes the address with a script.
+    private static readonly TimeSpan MaxHandoverGap = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxScriptDelay = TimeSpan.FromSeconds(1);
 
-    // Of a released address: Skew_Time of the second node, by an interval of 1 s.
-    private static readonly TimeSpan Release = TimeSpan.FromMilliseconds(500);
+    // For a released address: the Skew_Time of the second node at an interval of 1 s.
+    private static readonly TimeSpan MaxReleaseGap = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    private static readonly Former Vrrp2 = new("keepalived, version 2", "protocol = vrrp2, advert-interval = 1s", Handover, Keepalived(2));
-    private static readonly Former Vrrp3 = new("keepalived, version 3", "protocol = vrrp3, advert-interval = 1s", Handover, Keepalived(3));
-    private static readonly Former Carp = new("ucarp", "protocol = carp, advert-interval = 1s, password = lab", Script, Ucarp);
-    private static readonly Former Defaults = Vrrp3 with { Settings = "protocol = vrrp3" };
+    private static readonly LegacyRouter Vrrp2 = new("keepalived, version 2", "protocol = vrrp2, advert-interval = 1s", MaxHandoverGap, Keepalived(2));
+    private static readonly LegacyRouter Vrrp3 = new("keepalived, version 3", "protocol = vrrp3, advert-interval = 1s", MaxHandoverGap, Keepalived(3));
+    private static readonly LegacyRouter Carp = new("ucarp", "protocol = carp, advert-interval = 1s, password = lab", MaxScriptDelay, Ucarp);
+    private static readonly LegacyRouter Defaults = Vrrp3 with { Settings = "protocol = vrrp3" };
 
-    public static void Tell(StoryTeller story, LabSite site)
+    public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        story.Check(LabKeepalived.IsInstalled && LabUcarp.IsInstalled, "keepalived and ucarp are installed");
-        There(story, site, Vrrp2);
-        Change(story, site, Defaults, isHeard: true);
-        Change(story, site, Vrrp3, isHeard: true);
-        Back(story, site, Vrrp3);
-        There(story, site, Vrrp3);
-        Change(story, site, Vrrp2, isHeard: true);
-        Back(story, site, Vrrp2);
-        There(story, site, Carp);
-        Change(story, site, Defaults, isHeard: false);
-        Change(story, site, Carp, isHeard: false);
-        Back(story, site, Carp);
+        reporter.Check(LabKeepalived.IsInstalled && LabUcarp.IsInstalled, "keepalived and ucarp are installed");
+        MigrateToHaActors(reporter, site, Vrrp2);
+        ChangeProtocol(reporter, site, Defaults, isCompatible: true);
+        ChangeProtocol(reporter, site, Vrrp3, isCompatible: true);
+        MigrateBack(reporter, site, Vrrp3);
+        MigrateToHaActors(reporter, site, Vrrp3);
+        ChangeProtocol(reporter, site, Vrrp2, isCompatible: true);
+        MigrateBack(reporter, site, Vrrp2);
+        MigrateToHaActors(reporter, site, Carp);
+        ChangeProtocol(reporter, site, Defaults, isCompatible: false);
+        ChangeProtocol(reporter, site, Carp, isCompatible: false);
+        MigrateBack(reporter, site, Carp);
     }
 
-    private static void There(StoryTeller story, LabSite site, Former former)
+    private static void MigrateToHaActors(ScenarioReporter reporter, LabSite site, LegacyRouter legacy)
     {
         var (first, second) = (site.Nodes[0], site.Nodes[1]);
-        story.Step($"{former.Name} on both machines");
-        site.Configure(former.Lines);
-        using var owner = former.Start(site, first, true);
-        story.Require(Limit, $"{first.Name} has the address", () => Holds(site, first));
-        using var backup = former.Start(site, second, false);
+        reporter.Step($"{legacy.Name} on both machines");
+        site.Configure(legacy.Lines);
+        using var owner = legacy.Start(site, first, true);
+        reporter.Require(WaitTimeout, $"{first.Name} has the address", () => Holds(site, first));
+        using var backup = legacy.Start(site, second, false);
         Thread.Sleep(TimeSpan.FromSeconds(1));
 
-        story.Step($"{second.Name}, the backup, becomes a node and takes the address");
-        Watch(story, site, former, TimeSpan.Zero, () =>
+        reporter.Step($"{second.Name}, the backup, becomes a node and takes the address");
+        RunAndCheckGap(reporter, site, legacy, TimeSpan.Zero, () =>
         {
             backup.Dispose();
             second.Start();
-            story.Require(Limit, $"{second.Name} has the address", () => Holds(site, second));
+            reporter.Require(WaitTimeout, $"{second.Name} has the address", () => Holds(site, second));
         });
 
-        story.Step($"{second.Name} is drained: {first.Name} has the address back");
-        Watch(story, site, former, Handover, () =>
+        reporter.Step($"{second.Name} is drained: {first.Name} has the address back");
+        RunAndCheckGap(reporter, site, legacy, MaxHandoverGap, () =>
         {
-            Order(story, second, "drain");
-            story.Require(Limit, $"{first.Name} has the address", () => Holds(site, first));
+            RunNodeCommand(reporter, second, "drain");
+            reporter.Require(WaitTimeout, $"{first.Name} has the address", () => Holds(site, first));
         });
-        story.Await(Limit, "vip show names it as the owner", () => second.Show("vip") is [var row] && row["owner"] == first.Address);
-        story.Say(string.Join("; ", second.Show("vip").Select(row => $"owner {row["owner"]}, {row["cause"]}")));
-        Watch(story, site, former, TimeSpan.Zero, () =>
+        reporter.Await(WaitTimeout, "vip show names it as the owner", () => second.Show("vip") is [var row] && row["owner"] == first.Address);
+        reporter.Log(string.Join("; ", second.Show("vip").Select(row => $"owner {row["owner"]}, {row["cause"]}")));
+        RunAndCheckGap(reporter, site, legacy, TimeSpan.Zero, () =>
         {
-            Order(story, second, "undrain");
-            story.Require(Limit, $"{second.Name} has it again", () => Holds(site, second));
+            RunNodeCommand(reporter, second, "undrain");
+            reporter.Require(WaitTimeout, $"{second.Name} has it again", () => Holds(site, second));
         });
 
-        story.Step($"{first.Name} becomes a node, too");
-        Watch(story, site, former, TimeSpan.Zero, () =>
+        reporter.Step($"{first.Name} becomes a node, too");
+        RunAndCheckGap(reporter, site, legacy, TimeSpan.Zero, () =>
         {
             owner.Dispose();
             first.Start();
-            story.Require(Limit, "one cluster", () => LabSite.IsOneCluster(site.Nodes));
+            reporter.Require(WaitTimeout, "one cluster", () => LabSite.IsOneCluster(site.Nodes));
         });
     }
 
-    private static void Back(StoryTeller story, LabSite site, Former former)
+    private static void MigrateBack(ScenarioReporter reporter, LabSite site, LegacyRouter legacy)
     {
         var (first, second) = (site.Nodes[0], site.Nodes[1]);
-        story.Step($"{first.Name} goes back to {former.Name}");
+        reporter.Step($"{first.Name} goes back to {legacy.Name}");
         IDisposable? backup = null;
-        Watch(story, site, former, TimeSpan.Zero, () =>
+        RunAndCheckGap(reporter, site, legacy, TimeSpan.Zero, () =>
         {
-            story.Check(first.Stop() == 0, $"{first.Name} ended with exit status 0");
-            backup = former.Start(site, first, true);
+            reporter.Check(first.Stop() == 0, $"{first.Name} ended with exit status 0");
+            backup = legacy.Start(site, first, true);
             Thread.Sleep(TimeSpan.FromSeconds(5));
         });
         using var owner = backup!;
-        story.Check(Holds(site, second), $"{second.Name} has the address");
+        reporter.Check(Holds(site, second), $"{second.Name} has the address");
 
-        story.Step($"{second.Name} is drained and stopped, and goes back, too");
-        Watch(story, site, former, Handover, () =>
+        reporter.Step($"{second.Name} is drained and stopped, and goes back, too");
+        RunAndCheckGap(reporter, site, legacy, MaxHandoverGap, () =>
         {
-            Order(story, second, "drain");
-            story.Require(Limit, $"{first.Name} has the address", () => Holds(site, first));
-            story.Check(second.Stop() == 0, $"{second.Name} ended with exit status 0");
+            RunNodeCommand(reporter, second, "drain");
+            reporter.Require(WaitTimeout, $"{first.Name} has the address", () => Holds(site, first));
+            reporter.Check(second.Stop() == 0, $"{second.Name} ended with exit status 0");
         });
-        using var other = former.Start(site, second, false);
-        Watch(story, site, former, TimeSpan.Zero, () => Thread.Sleep(TimeSpan.FromSeconds(5)));
+        using var other = legacy.Start(site, second, false);
+        RunAndCheckGap(reporter, site, legacy, TimeSpan.Zero, () => Thread.Sleep(TimeSpan.FromSeconds(5)));
     }
 
-    /// <summary>Another protocol, node by node.</summary>
-    /// <param name="isHeard">Nodes with the former protocol hear those with the new one, so that they can hand over.</param>
-    private static void Change(StoryTeller story, LabSite site, Former former, bool isHeard)
+    /// <summary>Changes the protocol node by node.</summary>
+    /// <param name="isCompatible">True if nodes on the old protocol accept adverts of the new one, so that they can hand over.</param>
+    private static void ChangeProtocol(ScenarioReporter reporter, LabSite site, LegacyRouter legacy, bool isCompatible)
     {
-        story.Step($"The nodes change to {former.Settings}, one after the other");
-        Watch(story, site, former, isHeard ? TimeSpan.Zero : Release, () =>
+        reporter.Step($"The nodes change to {legacy.Settings}, one after the other");
+        RunAndCheckGap(reporter, site, legacy, isCompatible ? TimeSpan.Zero : MaxReleaseGap, () =>
         {
             foreach (var node in site.Nodes)
             {
-                if (isHeard)
+                if (isCompatible)
                 {
-                    Order(story, node, "drain");
-                    story.Require(Limit, $"{node.Name} has no address", () => site.Held(node).Count == 0);
+                    RunNodeCommand(reporter, node, "drain");
+                    reporter.Require(WaitTimeout, $"{node.Name} has no address", () => site.VipsOn(node).Count == 0);
                 }
 
-                LabSite.Configure(former.Lines, node);
+                LabSite.Configure(legacy.Lines, node);
                 var (status, output, error) = node.Pbm("config", "reload");
-                story.Check(status == 0, $"{node.Name} has changed{(status == 0 ? "" : $": {output.Trim()} {error.Trim()}")}");
-                if (isHeard)
-                    Order(story, node, "undrain");
+                reporter.Check(status == 0, $"{node.Name} has changed{(status == 0 ? "" : $": {output.Trim()} {error.Trim()}")}");
+                if (isCompatible)
+                    RunNodeCommand(reporter, node, "undrain");
                 Thread.Sleep(TimeSpan.FromSeconds(5));
             }
         });
-        story.Await(Limit, "the address has one owner", () => site.Holders().Count == 1);
+        reporter.Await(WaitTimeout, "the address has one owner", () => site.Holders().Count == 1);
     }
 
     private static bool Holds(LabSite site, LabNode node) => site.Holders().GetValueOrDefault(site.Addresses[0]) == node.Name;
@@ -142,29 +143,29 @@ internal static class Migration
     private static LabRouter Ucarp(LabSite site, LabNode node, bool isFirst) =>
         LabUcarp.Start(node.Name, node.Address, site.Addresses[0], "--vhid=51", "--pass=lab", $"--advskew={(isFirst ? 50 : 100)}");
 
-    private static void Watch(StoryTeller story, LabSite site, Former former, TimeSpan longest, Action happening)
+    private static void RunAndCheckGap(ScenarioReporter reporter, LabSite site, LegacyRouter legacy, TimeSpan maxGap, Action action)
     {
-        var arp = ArpWatch.Start(LabSite.Watcher, "10.77.0.2", site.Addresses);
+        var arp = ArpConflictProbe.Start(LabSite.Watcher, "10.77.0.2", site.Addresses);
         var pings = LabSite.Ping(site.Addresses);
         Thread.Sleep(TimeSpan.FromMilliseconds(300));
-        happening();
+        action();
         Thread.Sleep(TimeSpan.FromMilliseconds(700));
         var (gap, both) = (pings.Stop()[0], arp.Stop().Longest);
-        story.Check(gap.Longest <= longest, $"{gap.Lost} of {gap.Sent} pings were lost, for {gap.Longest.TotalMilliseconds:0} ms");
-        story.Check(both <= former.Yields, $"two machines answered for the address for {both.TotalMilliseconds:0} ms at most");
+        reporter.Check(gap.Longest <= maxGap, $"{gap.Lost} of {gap.Sent} pings were lost, for {gap.Longest.TotalMilliseconds:0} ms");
+        reporter.Check(both <= legacy.MaxYieldDelay, $"two machines answered for the address for {both.TotalMilliseconds:0} ms at most");
     }
 
-    private static void Order(StoryTeller story, LabNode node, string order)
+    private static void RunNodeCommand(ScenarioReporter reporter, LabNode node, string command)
     {
-        var (status, output, error) = node.Pbm("node", order, "-node", node.Name);
-        story.Check(status == 0, $"node {order}{(status == 0 ? "" : $": {output.Trim()} {error.Trim()}")}");
+        var (status, output, error) = node.Pbm("node", command, "-node", node.Name);
+        reporter.Check(status == 0, $"node {command}{(status == 0 ? "" : $": {output.Trim()} {error.Trim()}")}");
     }
 
-    /// <summary>What shares the address before HaActors does.</summary>
-    /// <param name="Settings">Of the VIP, to speak with it.</param>
-    /// <param name="Yields">How long it may go on answering for an address that a node has taken.</param>
-    /// <param name="Start">On a machine; true: on the one that is to own the address.</param>
-    private sealed record Former(string Name, string Settings, TimeSpan Yields, Func<LabSite, LabNode, bool, IDisposable> Start)
+    /// <summary>The router that manages the address before HaActors does.</summary>
+    /// <param name="Settings">The VIP settings needed to interoperate with it.</param>
+    /// <param name="MaxYieldDelay">How long it may keep replying for an address that a node has taken.</param>
+    /// <param name="Start">Starts it on a machine. The flag is true for the machine that should own the address.</param>
+    private sealed record LegacyRouter(string Name, string Settings, TimeSpan MaxYieldDelay, Func<LabSite, LabNode, bool, IDisposable> Start)
     {
         public string Lines => $"ha.vip-defaults {{ {Settings} }}";
     }

@@ -3,73 +3,73 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Story;
 
 /// <summary>
-/// Every node of a cluster is restarted, one after the other: as docs/operations.md has it, by drain and undrain, and by SIGTERM alone.
-/// Twice each, because a round begins with what the one before has left.
+/// Restarts every node in turn, both with drain and undrain as in docs/operations.md and with SIGTERM alone. Each method runs twice,
+/// because a round starts from the state that the previous one left.
 /// </summary>
 internal static class RollingRestart
 {
     private const int Rounds = 2;
 
-    // A stopping node has six seconds for its connections with the default shutdown-timeout, and the clients may be late.
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(2);
+    // With the default shutdown-timeout a stopping node waits six seconds for its connections, and the clients may be slow.
+    private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    public static void Tell(StoryTeller story, LabSite site)
+    public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        var traces = site.Traces();
-        ThreeNodes.Start(story, site);
-        story.Await(Limit, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
+        var handoverState = site.HandoverState();
+        ThreeNodes.Start(reporter, site);
+        reporter.Await(WaitTimeout, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
         for (var round = 1; round <= Rounds; round++)
         {
-            story.Step($"Round {round}: every node is drained, restarted and undrained");
-            ByDrain(story, site);
-            story.Step($"Round {round}: every node is restarted by SIGTERM");
-            ByStop(story, site);
+            reporter.Step($"Round {round}: every node is drained, restarted and undrained");
+            ByDrain(reporter, site);
+            reporter.Step($"Round {round}: every node is restarted by SIGTERM");
+            ByStop(reporter, site);
         }
 
-        story.Step("What is left");
-        story.Await(Limit, "rules, routes, loopback addresses and settings of every node are as before the start", () => site.Traces() == traces);
+        reporter.Step("What is left");
+        reporter.Await(WaitTimeout, "rules, routes, loopback addresses and settings of every node are as before the start", () => site.HandoverState() == handoverState);
     }
 
-    /// <summary>SIGTERM, and start.</summary>
-    public static void ByStop(StoryTeller story, LabSite site) => Undisturbed.During(story, site, Life, FewestMoves(site), () =>
+    /// <summary>Restarts each node with SIGTERM.</summary>
+    public static void ByStop(ScenarioReporter reporter, LabSite site) => NoDisruptionCheck.Run(reporter, site, ConnectionLifetime, MinMoves(site), () =>
     {
         foreach (var node in site.Nodes)
         {
             var status = node.Stop();
-            story.Check(status == 0, $"{node.Name} ended with exit status {status}");
-            AwaitRest(story, site, site.Nodes.Where(other => other != node).ToList());
+            reporter.Check(status == 0, $"{node.Name} ended with exit status {status}");
+            AwaitStable(reporter, site, site.Nodes.Where(other => other != node).ToList());
             node.Start();
-            AwaitRest(story, site, site.Nodes);
+            AwaitStable(reporter, site, site.Nodes);
         }
     });
 
-    public static void AwaitRest(StoryTeller story, LabSite site, IReadOnlyCollection<LabNode> nodes) =>
-        story.Require(Limit, $"{nodes.Count} nodes are members, even", () => site.IsEven(nodes) && LabSite.IsOneCluster(nodes));
+    public static void AwaitStable(ScenarioReporter reporter, LabSite site, IReadOnlyCollection<LabNode> nodes) =>
+        reporter.Require(WaitTimeout, $"{nodes.Count} nodes are members, even", () => site.IsEven(nodes) && LabSite.IsOneCluster(nodes));
 
-    private static void ByDrain(StoryTeller story, LabSite site) => Undisturbed.During(story, site, Life, FewestMoves(site), () =>
+    private static void ByDrain(ScenarioReporter reporter, LabSite site) => NoDisruptionCheck.Run(reporter, site, ConnectionLifetime, MinMoves(site), () =>
     {
         foreach (var node in site.Nodes)
         {
-            var asked = site.Nodes.First(other => other != node);
-            Order(story, asked, "drain", "-node", node.Name, "-wait", "yes", "-timeout", "50s");
-            story.Check(site.Held(node).Count == 0, $"{node.Name} is empty");
-            story.Check(node.Stop() == 0, $"{node.Name} ended with exit status 0");
+            var commandNode = site.Nodes.First(other => other != node);
+            RunNodeCommand(reporter, commandNode, "drain", "-node", node.Name, "-wait", "yes", "-timeout", "50s");
+            reporter.Check(site.VipsOn(node).Count == 0, $"{node.Name} is empty");
+            reporter.Check(node.Stop() == 0, $"{node.Name} ended with exit status 0");
             node.Start();
-            story.Require(Limit, $"{node.Name} is up", () => asked.Show("node").Any(row => row["name"] == node.Name && row["status"] == "up"));
-            Order(story, asked, "undrain", "-node", node.Name);
-            story.Require(Limit, "nothing is left to move", () => asked.Pbm("vip", "plan", "-o", "json") is { Status: 0 } plan && plan.Output.Trim() == "[]");
-            AwaitRest(story, site, site.Nodes);
+            reporter.Require(WaitTimeout, $"{node.Name} is up", () => commandNode.Show("node").Any(row => row["name"] == node.Name && row["status"] == "up"));
+            RunNodeCommand(reporter, commandNode, "undrain", "-node", node.Name);
+            reporter.Require(WaitTimeout, "nothing is left to move", () => commandNode.Pbm("vip", "plan", "-o", "json") is { Status: 0 } plan && plan.Output.Trim() == "[]");
+            AwaitStable(reporter, site, site.Nodes);
         }
     });
 
-    private static void Order(StoryTeller story, LabNode asked, params string[] order)
+    private static void RunNodeCommand(ScenarioReporter reporter, LabNode commandNode, params string[] command)
     {
-        var (status, output, error) = asked.Pbm(["node", .. order]);
-        story.Check(status == 0, $"node {string.Join(' ', order)}{(status == 0 ? "" : $": {output.Trim()} {error.Trim()}")}");
+        var (status, output, error) = commandNode.Pbm(["node", .. command]);
+        reporter.Check(status == 0, $"node {string.Join(' ', command)}{(status == 0 ? "" : $": {output.Trim()} {error.Trim()}")}");
     }
 
-    // What a node holds goes off it, and as many come back as its share.
-    private static int FewestMoves(LabSite site) => site.Nodes.Sum(_ => site.Addresses.Count / site.Nodes.Count * 2);
+    // Each node gives up its share of the addresses and gets as many back.
+    private static int MinMoves(LabSite site) => site.Nodes.Sum(_ => site.Addresses.Count / site.Nodes.Count * 2);
 }

@@ -3,8 +3,8 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Story;
 
 /// <summary>
-/// The site that most keepalived users have: either of two nodes dies and comes back, then only the cluster's port between them is cut. The survivor
-/// is a cluster by itself, its operators can work, and no connection through it breaks.
+/// The typical keepalived setup of two nodes. Each dies and returns in turn, and then only the cluster port between them is blocked. The
+/// survivor must form a cluster alone, accept operator commands and keep its connections.
 /// </summary>
 internal static class TwoNodes
 {
@@ -13,77 +13,77 @@ internal static class TwoNodes
 
     private const int Connections = 20;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    public static void Tell(StoryTeller story, LabSite site)
+    public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        // It is about connections, not about milliseconds: a machine with much to do must not seem dead.
+        // This scenario tests connections, not timing, so a busy machine must not appear dead.
         site.Configure("ha.vip-defaults.advert-interval = 300ms");
-        ThreeNodes.Start(story, site);
-        story.Require(Limit, "one cluster", () => LabSite.IsOneCluster(site.Nodes));
-        story.Await(Limit, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
+        ThreeNodes.Start(reporter, site);
+        reporter.Require(WaitTimeout, "one cluster", () => LabSite.IsOneCluster(site.Nodes));
+        reporter.Await(WaitTimeout, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
         foreach (var lost in site.Nodes)
-            DieAndReturn(story, site, lost, site.Nodes.First(node => node != lost));
+            DieAndReturn(reporter, site, lost, site.Nodes.First(node => node != lost));
 
-        CutClusterPort(story, site);
+        CutClusterPort(reporter, site);
     }
 
-    private static void DieAndReturn(StoryTeller story, LabSite site, LabNode lost, LabNode survivor)
+    private static void DieAndReturn(ScenarioReporter reporter, LabSite site, LabNode lost, LabNode survivor)
     {
-        story.Step($"{lost.Name} dies");
-        var own = site.Held(survivor);
-        Unbroken(story, "through the survivor since before the death", own, () =>
+        reporter.Step($"{lost.Name} dies");
+        var own = site.VipsOn(survivor);
+        AssertConnectionsSurvive(reporter, "through the survivor since before the death", own, () =>
         {
             lost.Kill();
-            story.Require(Limit, $"{survivor.Name} has every address", () => site.Held(survivor).Count == site.Addresses.Count);
-            Unbroken(story, "through every address since the death", site.Addresses, () =>
+            reporter.Require(WaitTimeout, $"{survivor.Name} has every address", () => site.VipsOn(survivor).Count == site.Addresses.Count);
+            AssertConnectionsSurvive(reporter, "through every address since the death", site.Addresses, () =>
             {
-                // At once, before anybody has given up the dead node.
-                Order(story, survivor, "node", "drain", "-node", survivor.Name);
-                Order(story, survivor, "node", "undrain", "-node", survivor.Name);
-                story.Await(Limit, $"{survivor.Name} is a cluster by itself", () => LabSite.IsOneCluster([survivor]));
-                story.Check(survivor.Show("vip").Count(row => row["owner"] == survivor.Name) == site.Addresses.Count, "vip show names it as the owner of every address");
-                story.Check(survivor.Show("health").Count > 0, "health show has its verdicts");
-                Order(story, survivor, "vip", "move", "-vip", "v1", "-node", survivor.Name);
-                Order(story, survivor, "vip", "release", "-vip", "v1");
-                Order(story, survivor, "lb", "set-server", "-backend", "app", "-server", "s1a", "-state", "drain");
-                Order(story, survivor, "lb", "set-server", "-backend", "app", "-server", "s1a", "-state", "ready");
+                // Immediately, before the dead node has been downed.
+                RunCommand(reporter, survivor, "node", "drain", "-node", survivor.Name);
+                RunCommand(reporter, survivor, "node", "undrain", "-node", survivor.Name);
+                reporter.Await(WaitTimeout, $"{survivor.Name} is a cluster by itself", () => LabSite.IsOneCluster([survivor]));
+                reporter.Check(survivor.Show("vip").Count(row => row["owner"] == survivor.Name) == site.Addresses.Count, "vip show names it as the owner of every address");
+                reporter.Check(survivor.Show("health").Count > 0, "health show has its verdicts");
+                RunCommand(reporter, survivor, "vip", "move", "-vip", "v1", "-node", survivor.Name);
+                RunCommand(reporter, survivor, "vip", "release", "-vip", "v1");
+                RunCommand(reporter, survivor, "lb", "set-server", "-backend", "app", "-server", "s1a", "-state", "drain");
+                RunCommand(reporter, survivor, "lb", "set-server", "-backend", "app", "-server", "s1a", "-state", "ready");
 
-                story.Step($"{lost.Name} comes back");
+                reporter.Step($"{lost.Name} comes back");
                 lost.Start();
-                RollingRestart.AwaitRest(story, site, site.Nodes);
+                RollingRestart.AwaitStable(reporter, site, site.Nodes);
             });
         });
     }
 
-    private static void CutClusterPort(StoryTeller story, LabSite site)
+    private static void CutClusterPort(ScenarioReporter reporter, LabSite site)
     {
-        story.Step("Only the cluster's port is cut, and heals");
+        reporter.Step("Only the cluster's port is cut, and heals");
         var owners = site.Holders();
-        Unbroken(story, "through every address", site.Addresses, () =>
+        AssertConnectionsSurvive(reporter, "through every address", site.Addresses, () =>
         {
             LabSite.BlockClusterPort([site.Nodes[0]], [site.Nodes[1]]);
-            story.Require(Limit, "each node is a cluster by itself", () => site.Nodes.All(node => LabSite.IsOneCluster([node])));
+            reporter.Require(WaitTimeout, "each node is a cluster by itself", () => site.Nodes.All(node => LabSite.IsOneCluster([node])));
             LabSite.UnblockClusterPort([site.Nodes[0]]);
-            story.Require(Limit, "one cluster again", () => LabSite.IsOneCluster(site.Nodes));
+            reporter.Require(WaitTimeout, "one cluster again", () => LabSite.IsOneCluster(site.Nodes));
         });
-        story.Check(site.Holders().OrderBy(pair => pair.Key).SequenceEqual(owners.OrderBy(pair => pair.Key)), "no address has moved");
+        reporter.Check(site.Holders().OrderBy(pair => pair.Key).SequenceEqual(owners.OrderBy(pair => pair.Key)), "no address has moved");
     }
 
-    private static void Unbroken(StoryTeller story, string which, IReadOnlyList<string> addresses, Action happening)
+    private static void AssertConnectionsSurvive(ScenarioReporter reporter, string which, IReadOnlyList<string> addresses, Action action)
     {
-        var crowd = LabSite.Crowd(addresses, Connections, life: null);
-        story.Await(Limit, "connections are open", () => crowd.Opened >= Connections);
-        happening();
-        var result = crowd.Stop();
-        story.Check(
+        var load = LabSite.StartLoad(addresses, Connections, lifetime: null);
+        reporter.Await(WaitTimeout, "connections are open", () => load.Opened >= Connections);
+        action();
+        var result = load.Stop();
+        reporter.Check(
             result.Errors.Count == 0,
-            $"{result.Opened} long connections and {result.Shorts} short ones {which}: {result.Errors.Count} broke{string.Concat(result.Errors.Take(3).Select(error => $"; {error}"))}");
+            $"{result.Opened} long connections and {result.ShortConnections} short ones {which}: {result.Errors.Count} broke{string.Concat(result.Errors.Take(3).Select(error => $"; {error}"))}");
     }
 
-    private static void Order(StoryTeller story, LabNode asked, params string[] order)
+    private static void RunCommand(ScenarioReporter reporter, LabNode commandNode, params string[] command)
     {
-        var (status, output, error) = asked.Pbm(order);
-        story.Check(status == 0, $"{string.Join(' ', order)}: {output.Trim()} {error.Trim()}");
+        var (status, output, error) = commandNode.Pbm(command);
+        reporter.Check(status == 0, $"{string.Join(' ', command)}: {output.Trim()} {error.Trim()}");
     }
 }

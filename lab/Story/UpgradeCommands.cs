@@ -5,8 +5,8 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Story;
 
 /// <summary>The operator commands of an <see cref="Upgrade"/>, and the check that every acknowledged one holds on every node.</summary>
-/// <param name="present">The folder of the new programs.</param>
-internal sealed class UpgradeCommands(StoryTeller story, LabSite site, string present)
+/// <param name="newPrograms">The folder of the new programs.</param>
+internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, string newPrograms)
 {
     private static readonly FrontendState Spare = SiteLayout.SpareFrontend;
     private static readonly TimeSpan ConvergenceTimeout = TimeSpan.FromSeconds(20);
@@ -19,7 +19,7 @@ internal sealed class UpgradeCommands(StoryTeller story, LabSite site, string pr
 
     public void SetBeforeUpgrade()
     {
-        story.Step("Commands on the earlier version");
+        reporter.Step("Commands on the earlier version");
         var via = site.Nodes[0];
         _staysDrained = site.Node("h3");
         Run(via, new Drain(_staysDrained.Name), "yes");
@@ -34,7 +34,7 @@ internal sealed class UpgradeCommands(StoryTeller story, LabSite site, string pr
     /// <summary>Includes commands that change another field of a server that already has one set.</summary>
     public void SetWhileMixed()
     {
-        story.Step("Commands on both versions");
+        reporter.Step("Commands on both versions");
         var (upgraded, earlier) = (site.Nodes[0], site.Nodes[^1]);
         Run(upgraded, new Pin("v2"), upgraded.Name);
         Run(upgraded, new ServerWeight("app", "s1a"), "50");
@@ -55,13 +55,13 @@ internal sealed class UpgradeCommands(StoryTeller story, LabSite site, string pr
     public void CheckAllHold()
     {
         List<SettingReading> readings = [];
-        story.Await(ConvergenceTimeout, "every drain, pin, server state, weight, closed frontend and ban holds on every node", () =>
+        reporter.Await(ConvergenceTimeout, "every drain, pin, server state, weight, closed frontend and ban holds on every node", () =>
         {
             Thread.Sleep(TimeSpan.FromMilliseconds(500));
             return (readings = _ledger.Read(site.Nodes)).All(reading => reading.Holds);
         });
         foreach (var reading in readings.Where(reading => !reading.Holds))
-            story.Say(reading.ToString());
+            reporter.Log(reading.ToString());
     }
 
     /// <summary>The new version must be able to undo what the earlier one has set.</summary>
@@ -79,8 +79,8 @@ internal sealed class UpgradeCommands(StoryTeller story, LabSite site, string pr
         var (status, output, error) = via.Pbm([.. setting.Command(value).Split(' '), .. switches]);
         _ledger.Record(setting, value, acknowledged: status == 0, command);
         var message = (output + error).Trim().ReplaceLineEndings("; ");
-        var isMixed = site.Nodes.Any(node => node.Programs == present) && site.Nodes.Any(node => node.Programs != present);
+        var isMixed = site.Nodes.Any(node => node.Programs == newPrograms) && site.Nodes.Any(node => node.Programs != newPrograms);
         var namesReason = message.Contains("version", StringComparison.Ordinal) || message.Contains("upgrade", StringComparison.Ordinal);
-        story.Check(status == 0 || (isMixed && namesReason), status == 0 ? command : $"{command} was refused: {message}");
+        reporter.Check(status == 0 || (isMixed && namesReason), status == 0 ? command : $"{command} was refused: {message}");
     }
 }

@@ -4,14 +4,14 @@ using Microsoft.AspNetCore.Hosting;
 
 namespace HaActors.Lab.Story;
 
-/// <summary>The small web servers of a node: every page says which server it came from.</summary>
+/// <summary>The small web servers of a node. Each response identifies the server that sent it.</summary>
 internal static class WebServer
 {
     public static int Run(string host, string[] endpoints)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
-        // Connections that tests hold in the middle of a request.
+        // Tests hold connections open in the middle of a request.
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromMinutes(10));
         builder.WebHost.UseUrls(endpoints.Select(endpoint => $"http://{endpoint}").ToArray());
         var app = builder.Build();

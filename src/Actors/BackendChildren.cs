@@ -5,13 +5,13 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors;
 
 /// <summary>
-/// The children of one supervisor, by the backend that each works for. A reload ends those of some backends; the supervisor's parent hears when they
-/// have said their last word, and their names are free.
+/// Tracks a supervisor's children by backend. A reload stops the children of some backends. The supervisor's parent is notified once they
+/// have sent their last messages and their names can be reused.
 /// </summary>
 internal sealed class BackendChildren(IActorContext context)
 {
     private readonly Dictionary<IActorRef, string> _backends = [];
-    private readonly HashSet<IActorRef> _ending = [];
+    private readonly HashSet<IActorRef> _stopping = [];
 
     public IActorRef Start(Props props, string name, string backend)
     {
@@ -20,30 +20,30 @@ internal sealed class BackendChildren(IActorContext context)
         return child;
     }
 
-    /// <param name="others">Children that end too, whatever their backend.</param>
-    public void End(ImmutableHashSet<string> backends, params IEnumerable<IActorRef> others)
+    /// <param name="others">Further children to stop, regardless of their backend.</param>
+    public void Stop(ImmutableHashSet<string> backends, params IEnumerable<IActorRef> others)
     {
-        _ending.UnionWith(_backends.Where(each => backends.Contains(each.Value)).Select(each => each.Key).Concat(others));
-        foreach (var child in _ending)
+        _stopping.UnionWith(_backends.Where(each => backends.Contains(each.Value)).Select(each => each.Key).Concat(others));
+        foreach (var child in _stopping)
         {
             _backends.Remove(child);
             context.Stop(child);
         }
 
-        TellIfEnded();
+        NotifyIfAllStopped();
     }
 
     /// <summary>The supervisor's handler of <see cref="Terminated"/>.</summary>
-    public void Ended(Terminated ended)
+    public void OnTerminated(Terminated ended)
     {
-        if (!_ending.Remove(ended.ActorRef))
+        if (!_stopping.Remove(ended.ActorRef))
             ChildSupervision.Escalate(ended);
-        TellIfEnded();
+        NotifyIfAllStopped();
     }
 
-    private void TellIfEnded()
+    private void NotifyIfAllStopped()
     {
-        if (_ending.Count == 0)
-            context.Parent.Tell(ReloadMessages.BackendsEnded.Instance, context.Self);
+        if (_stopping.Count == 0)
+            context.Parent.Tell(ReloadMessages.BackendsStopped.Instance, context.Self);
     }
 }

@@ -3,26 +3,26 @@ using Akka.Actor;
 namespace HaActors.Actors;
 
 /// <summary>
-/// How supervisors here treat a failing child: restart it, but a child that fails ten times within a minute has a lasting cause,
-/// and then the failure goes up, until the guardian starts its whole tree anew.
+/// The common supervision strategy. A failing child is restarted. Ten failures within a minute indicate a persistent cause, so the failure
+/// escalates until the guardian restarts its whole tree.
 /// </summary>
 internal static class ChildSupervision
 {
-    private const int MostRestarts = 10;
+    private const int MaxRestarts = 10;
 
-    private static readonly TimeSpan Within = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RestartWindow = TimeSpan.FromMinutes(1);
 
-    /// <summary>Restarts a child; one over the limit is stopped, which its watching supervisor turns into a failure of its own.</summary>
+    /// <summary>Restarts a failed child. A child over the limit is stopped, and the watching supervisor then fails.</summary>
     public static SupervisorStrategy RestartWithLimit() =>
-        new OneForOneStrategy(MostRestarts, Within, _ => Directive.Restart);
+        new OneForOneStrategy(MaxRestarts, RestartWindow, _ => Directive.Restart);
 
-    /// <summary>For the handler of <see cref="Terminated"/>: a child that ends unasked was over the limit.</summary>
+    /// <summary>Call from the <see cref="Terminated"/> handler: a child that stops unexpectedly has exceeded the restart limit.</summary>
     public static void Escalate(Terminated ended) =>
-        throw new ChildLostException($"{ended.ActorRef.Path.Name} failed more than {MostRestarts} times within {Within.TotalSeconds} s");
+        throw new ChildLostException($"{ended.ActorRef.Path.Name} failed more than {MaxRestarts} times within {RestartWindow.TotalSeconds} s");
 
-    /// <summary>A name as an actor path element; names from the configuration may hold anything.</summary>
+    /// <summary>Escapes a name for use in an actor path. Configured names can contain any character.</summary>
     public static string PathElement(string name) => Uri.EscapeDataString(name);
 }
 
-/// <summary>A child was given up; the supervisor that throws it fails in its place.</summary>
+/// <summary>Thrown by a supervisor to escalate after a child has exceeded the restart limit.</summary>
 public sealed class ChildLostException(string message) : Exception(message);

@@ -20,60 +20,60 @@ namespace HaActors.Actors;
 internal static class NodeActors
 {
     /// <summary>The children, in the order in which they start and receive a message.</summary>
-    public static IEnumerable<ChildSpec> Children(SettingsInForce active, NodeServices services, NodeTimings timings)
+    public static IEnumerable<ChildSpec> Children(ActiveSettings active, NodeServices services, NodeTimings timings)
     {
         ReplicationContext Replication(ServiceSettings settings) =>
             new(settings.Node.Name, settings.Replication, services.Problems, services.Time);
 
-        yield return new ChildSpec("events", Lifetime.Node, settings => EventLogActor.Props(Replication(settings), services.News))
-            .Answers<IEventQuery>()
-            .Receives<ClusterPicture>()
+        yield return new ChildSpec("events", Lifetime.Node, settings => EventLogActor.Props(Replication(settings), services.DriftEvents))
+            .Handles<IEventQuery>()
+            .Receives<ClusterSnapshot>()
             .Receives<GossipMessages.PlanMade>()
             .Receives<VipMessages.VipStateChanged>()
-            .Receives<VipMessages.VipRemarked>()
+            .Receives<VipMessages.VipWarning>()
             .Receives<TrackMessages.TrackChanged>()
             .Receives<HealthMessages.BackendChanged>()
-            .Receives<TrafficMessages.FrontendRemarked>()
+            .Receives<TrafficMessages.FrontendWarning>()
             .Receives<EventMessages.NotifyFailed>()
-            .Receives<EventMessages.Warned>()
-            .Receives<EventMessages.Ordered>();
+            .Receives<EventMessages.WarningRaised>()
+            .Receives<EventMessages.CommandExecuted>();
 
         yield return new ChildSpec("notify", Lifetime.Node, _ => NotifyActor.Props(services.Notify, services.Problems));
 
         yield return new ChildSpec("traffic", Lifetime.Topology, settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
             .Critical()
-            .Answers<ISessionQuery>()
-            .Receives<ClusterPicture>()
+            .Handles<ISessionQuery>()
+            .Receives<ClusterSnapshot>()
             .Receives<HealthMessages.ServerChecked>()
-            .Receives<HealthMessages.AgentSaid>()
+            .Receives<HealthMessages.AgentStateChanged>()
             .Receives<OverrideTable>()
             .Receives<TrafficMessages.StopAccepting>()
             .Receives<TrafficMessages.DrainSessions>()
-            .Receives<ReloadMessages.EndBackends>();
+            .Receives<ReloadMessages.StopBackends>();
 
         yield return new ChildSpec("health", Lifetime.Topology, settings => HealthSupervisor.Props(settings, services.Health, timings))
             .Critical()
-            .Receives<ClusterPicture>()
+            .Receives<ClusterSnapshot>()
             .Receives<HealthMessages.TrafficErrors>()
-            .Receives<ReloadMessages.EndBackends>();
+            .Receives<ReloadMessages.StopBackends>();
 
         yield return new ChildSpec("vips", Lifetime.Topology, settings => VipSupervisor.Props(settings, services.Vips, timings))
             .Critical()
-            .Receives<ClusterPicture>()
+            .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.NodeTraffic>()
             .Receives<VipMessages.NodeDisconnected>()
             .Receives<VipMessages.ReleaseVips>()
-            .Receives<HandoverMessages.EndKeptConnections>();
+            .Receives<HandoverMessages.DrainKeptConnections>();
 
         yield return new ChildSpec("gossip", Lifetime.Topology, settings => GossipActor.Props(settings, services.Gossip, timings))
             .Critical()
             .Receives<OperatorIntent>()
-            .Receives<NodeView>()
-            .Receives<GossipMessages.NodeGone>()
-            .Receives<GossipMessages.NodeStops>()
+            .Receives<Membership>()
+            .Receives<GossipMessages.NodeRemoved>()
+            .Receives<GossipMessages.NodeStopping>()
             .Receives<GossipMessages.PlanMade>()
             .Receives<VipMessages.VipStateChanged>()
-            .Receives<SpreadMessages.SeatsChanged>()
+            .Receives<SpreadMessages.SpreadMembersChanged>()
             .Receives<TrackMessages.TrackChanged>()
             .Receives<HealthMessages.BackendChanged>()
             .Receives<TrafficMessages.NodeTraffic>();
@@ -81,22 +81,22 @@ internal static class NodeActors
         yield return new ChildSpec(
                 "planner", Lifetime.Topology, settings => PlannerActor.Props(settings, timings, services.Time, services.Outside))
             .Critical()
-            .Answers<IPlannerQuery>()
-            .Receives<ClusterPicture>()
-            .Receives<SpreadMessages.SlotsDealt>();
+            .Handles<IPlannerQuery>()
+            .Receives<ClusterSnapshot>()
+            .Receives<SpreadMessages.SlotsAssigned>();
 
         // If it started earlier, the first report after a reload would claim that this node owns nothing.
-        yield return new ChildSpec("cluster-watch", Lifetime.Topology, _ => ClusterWatchActor.Props(timings.NamesakesAfter))
+        yield return new ChildSpec("cluster-watch", Lifetime.Topology, _ => ClusterWatchActor.Props(timings.DuplicateNameDelay))
             .Critical()
             .IgnoresBackends()
-            .StartsOn<VipMessages.VipsKnown>();
+            .StartsOn<VipMessages.VipStatesReported>();
 
         yield return new ChildSpec("admin", Lifetime.Topology, settings => AdminActor.Props(settings, services.LocalStatus, services.Time))
-            .Answers<ITableQuery>()
-            .Receives<ClusterPicture>()
-            .Receives<GossipMessages.QuietPicture>(quiet => quiet.Picture)
+            .Handles<ITableQuery>()
+            .Receives<ClusterSnapshot>()
+            .Receives<GossipMessages.UnchangedSnapshot>(quiet => quiet.Snapshot)
             .Receives<VipMessages.VipStateChanged>()
-            .Receives<SpreadMessages.SlotsDealt>()
+            .Receives<SpreadMessages.SlotsAssigned>()
             .Receives<TrackMessages.TrackChanged>()
             .Receives<HealthMessages.BackendChanged>()
             .Receives<TrafficMessages.BackendTraffic>()
@@ -106,49 +106,49 @@ internal static class NodeActors
         yield return new ChildSpec(
                 "intent", Lifetime.Node, settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
             .Critical()
-            .Answers<IntentMessages.Write>()
+            .Handles<IntentMessages.Write>()
             .Receives<IntentMessages.Import>()
-            .Receives<ClusterPicture>();
+            .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("commands", Lifetime.Node, _ => CommandActor.Props(active, services.Intent, timings))
-            .Answers<IIntentQuery>()
+            .Handles<IIntentQuery>()
             .Receives<ClusterMessages.PinVip>()
             .Receives<ClusterMessages.UnpinVip>()
             .Receives<ClusterMessages.DrainNode>()
-            .Receives<ClusterPicture>();
+            .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
                 "traffic-gossip", Lifetime.Node, settings => LegacyIntentActor.Props(settings.Node.Name, services.Intent, services.Time))
-            .Receives<ClusterPicture>();
+            .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
                 "traffic-totals",
                 Lifetime.Revision,
-                settings => TrafficTotalsActor.Props(Replication(settings), services.Sessions, services.Began, timings.ReportInterval))
-            .Receives<ClusterPicture>()
+                settings => TrafficTotalsActor.Props(Replication(settings), services.Sessions, services.StartedAtUnixMs, timings.ReportInterval))
+            .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.BackendTraffic>()
             .Receives<TrafficMessages.AllCountersRead>();
 
         yield return new ChildSpec(
                 "stick-gossip",
                 Lifetime.Revision,
-                settings => StickTableActor.Props(Replication(settings), services.DataPlane, timings.Sparing(settings).StickInterval))
-            .Answers<IStickQuery>()
-            .Receives<ClusterPicture>();
+                settings => StickTableActor.Props(Replication(settings), services.DataPlane, timings.WithIdleIntervals(settings).StickInterval))
+            .Handles<IStickQuery>()
+            .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
                 "limits",
                 Lifetime.Revision,
-                settings => LimitActor.Props(Replication(settings), services.DataPlane.Guard, timings.Sparing(settings).LimitInterval))
-            .Answers<ILimitQuery>()
-            .Receives<ClusterPicture>();
+                settings => LimitActor.Props(Replication(settings), services.DataPlane.Guard, timings.WithIdleIntervals(settings).LimitInterval))
+            .Handles<ILimitQuery>()
+            .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
                 "bans",
                 Lifetime.Revision,
                 settings => BanActor.Props(Replication(settings), services.Bans, services.DataPlane.Guard.Bans, services.BanStore))
-            .Answers<IBanQuery>()
-            .Receives<ClusterPicture>()
+            .Handles<IBanQuery>()
+            .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.BanClient>();
 
         yield return new ChildSpec(
@@ -156,29 +156,29 @@ internal static class NodeActors
                 Lifetime.Revision,
                 settings => TicketKeyActor.Props(
                     Replication(settings), services.TicketKeys, settings.Node.TicketKeyRotation, services.IsClusterAuthenticated))
-            .Receives<ClusterPicture>();
+            .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
                 "counters", Lifetime.Revision, _ => CountersActor.Props(services.Tally, services.Redundancy, services.DataPlane))
-            .Answers<ICounterQuery>();
+            .Handles<ICounterQuery>();
 
         yield return new ChildSpec(
                 "certificates",
                 Lifetime.Revision,
                 settings => CertificateActor.Props(settings, services.ClusterCertificate, services.Problems, services.Time, timings))
-            .Answers<ICertificateQuery>();
+            .Handles<ICertificateQuery>();
 
         yield return new ChildSpec("templates", Lifetime.Node, settings => TemplateActor.Props(Replication(settings), services.Templates))
-            .Receives<ClusterPicture>();
+            .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));
 
         yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, timings))
             .Critical()
-            .Answers<GuardianMessages.StopGracefully>()
+            .Handles<GuardianMessages.StopGracefully>()
             .Receives<VipMessages.VipsReleased>()
             .Receives<TrafficMessages.SessionsDrained>()
-            .Receives<HandoverMessages.KeptConnectionsEnded>();
+            .Receives<HandoverMessages.KeptConnectionsDrained>();
     }
 
     /// <summary>
@@ -187,9 +187,9 @@ internal static class NodeActors
     /// </summary>
     public static string? StateSubject(object message) => message switch
     {
-        ClusterPicture => "",
+        ClusterSnapshot => "",
         VipMessages.VipStateChanged changed => changed.Vip,
-        SpreadMessages.SlotsDealt dealt => dealt.Vip,
+        SpreadMessages.SlotsAssigned assigned => assigned.Vip,
         TrackMessages.TrackChanged changed => changed.State.Name,
         HealthMessages.BackendChanged changed => changed.Backend,
         _ => null,
@@ -198,5 +198,5 @@ internal static class NodeActors
     /// <summary>
     /// True if a message is delivered even though a reload is stopping its sender, because the sender's successor will not repeat it.
     /// </summary>
-    public static bool IsSentOnce(object message) => message is VipMessages.VipRemarked or TrafficMessages.FrontendRemarked;
+    public static bool IsSentOnce(object message) => message is VipMessages.VipWarning or TrafficMessages.FrontendWarning;
 }

@@ -16,7 +16,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
     private readonly ChildRecovery _recovery;
     private readonly ReloadCoordinator _reload;
 
-    public NodeGuardian(SettingsInForce settings, NodeServices services, NodeTimings timings)
+    public NodeGuardian(ActiveSettings settings, NodeServices services, NodeTimings timings)
     {
         _children = new ChildRouter(Context, NodeActors.Children(settings, services, timings), settings);
         _recovery = new ChildRecovery(_children, () => Timers, services.Time);
@@ -29,10 +29,10 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
     public IStash Stash { get; set; } = null!;
 
     /// <param name="settings">Outlive the actor system, as do the services.</param>
-    public static Props Props(SettingsInForce settings, NodeServices services, NodeTimings timings) =>
+    public static Props Props(ActiveSettings settings, NodeServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new NodeGuardian(settings, services, timings));
 
-    /// <summary>"HOST:PORT" of every member that is up, in order; empty: this node is no member itself.</summary>
+    /// <summary>Returns the sorted "HOST:PORT" of every member that is up. Empty if this node is not a member.</summary>
     public static ImmutableArray<string> MembersOf(ActorSystem system)
     {
         var cluster = Akka.Cluster.Cluster.Get(system);
@@ -63,7 +63,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
                 if (!OnStopped(terminated.ActorRef))
                     _recovery.OnTerminated(terminated);
                 break;
-            case ReloadMessages.BackendsEnded:
+            case ReloadMessages.BackendsStopped:
                 OnStopped(Sender);
                 break;
             case var _ when _reload.IsReplacingChildren:

@@ -21,7 +21,7 @@ using HaActors.Net.Tracking;
 
 namespace HaActors.Actors;
 
-/// <summary>What the actors of a node work with. Made by the host; everything here outlives the actor system.</summary>
+/// <summary>The dependencies of a node's actors. Created by the host; all of them outlive the actor system.</summary>
 /// <param name="Memory">One per process.</param>
 public sealed record NodeServices(
     IRedundancyEngine Redundancy,
@@ -30,11 +30,11 @@ public sealed record NodeServices(
     IProbeFactory Probes,
     ICheckScheduler Checks,
     IHostNames Names,
-    PlanMemory Memory,
+    RetainedClusterState Memory,
     TimeProvider Time)
 {
     /// <summary>The part that health checks use.</summary>
-    public HealthServices Health => new(Probes, Checks, Verdicts, Time);
+    public HealthServices Health => new(Probes, Checks, HealthStates, Time);
 
     /// <summary>The part that VIPs use.</summary>
     public VipServices Vips => new(Redundancy, Memory, Outside, VipPrograms, Notify, Time, Moving, Spreading);
@@ -46,49 +46,49 @@ public sealed record NodeServices(
     public SpreadServices Spreading => new(Spread, Redundancy, Handover, Time);
 
     /// <summary>The part that frontends and backends use.</summary>
-    public TrafficServices Traffic => new(DataPlane, Names, Verdicts, Overrides, Notify, Problems, Time);
+    public TrafficServices Traffic => new(DataPlane, Names, HealthStates, Overrides, Notify, Problems, Time);
 
     /// <summary>The part that gossip uses.</summary>
     public GossipServices Gossip => new(Memory, Intent, new ReportSources(Redundancy, LocalStatus, Outside, Spread, Moves), Time);
 
-    /// <summary>What the checks found so far.</summary>
-    public VerdictMemory Verdicts { get; } = new();
+    /// <summary>The health check results so far.</summary>
+    public HealthStateStore HealthStates { get; } = new();
 
-    /// <summary>How far planned moves are.</summary>
+    /// <summary>The progress of planned moves.</summary>
     public PlannedMoves Moves { get; } = new();
 
-    /// <summary>What this node does for VIPs that all nodes serve.</summary>
-    public SpreadBook Spread { get; } = new();
+    /// <summary>This node's state for spread VIPs.</summary>
+    public SpreadState Spread { get; } = new();
 
     /// <summary>Which address each template server has; the registry that <see cref="Names"/> uses.</summary>
     public TemplateRegistry Templates { get; init; } = new(Time);
 
-    /// <summary>What VIPs depend on beside their interface.</summary>
-    public ITrackBoard Tracks { get; init; } = TrackBoard.Empty;
+    /// <summary>The tracks that VIPs depend on besides their interface.</summary>
+    public ITrackMonitor Tracks { get; init; } = TrackMonitor.Empty;
 
-    /// <summary>Whom adverts alone reach.</summary>
+    /// <summary>Nodes outside the cluster, which only adverts reach.</summary>
     public OutsideNodes Outside { get; } = new();
 
-    /// <summary>What all nodes have carried.</summary>
-    public SessionBook Sessions { get; } = new();
+    /// <summary>The traffic totals of all nodes.</summary>
+    public ClusterTrafficTotals Sessions { get; } = new();
 
-    /// <summary>When this process began to count, milliseconds since 1970.</summary>
-    public long Began { get; } = Time.GetUtcNow().ToUnixTimeMilliseconds();
+    /// <summary>When this process started counting, in Unix milliseconds.</summary>
+    public long StartedAtUnixMs { get; } = Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>What operators have commanded.</summary>
+    /// <summary>The state set by operator commands.</summary>
     public IntentMemory Intent { get; init; } = new();
 
     /// <summary>The states and weights that operators have given to servers and frontends.</summary>
     public OverrideMemory Overrides => Intent.Overrides;
 
-    /// <summary>Where bans are kept for the next start; null: nowhere.</summary>
+    /// <summary>Persists bans for the next start. Null if they are not persisted.</summary>
     public IBanStore? BanStore { get; init; }
 
-    /// <summary>Who is banned.</summary>
-    public BanBook Bans { get; } = new();
+    /// <summary>The active bans.</summary>
+    public BanRegistry Bans { get; } = new();
 
     /// <summary>One per process.</summary>
-    public Tally Tally { get; init; } = new();
+    public EventTally Tally { get; init; } = new();
 
     /// <summary>The session ticket keys of this node and its peers.</summary>
     public TicketKeyTable TicketKeys { get; } = new(DataPlane.TicketKeys, Time);
@@ -96,19 +96,19 @@ public sealed record NodeServices(
     /// <summary>True if cluster connections are encrypted and peers must prove their identity, so that secrets may be replicated.</summary>
     public bool IsClusterAuthenticated { get; init; }
 
-    /// <summary>What this node shows to the others, as this actor system has loaded it; null: the nodes talk without TLS.</summary>
-    public CertificateEnd? ClusterCertificate { get; init; }
+    /// <summary>The loaded certificate that this node presents to its peers. Null if the cluster does not use TLS.</summary>
+    public CertificateExpiry? ClusterCertificate { get; init; }
 
-    /// <summary>Runs the programs that changes are told to.</summary>
+    /// <summary>Runs the notify programs.</summary>
     public NotifyQueues Notify { get; init; } = new(new ProgramRunner());
 
-    /// <summary>What other programs take away from this node.</summary>
-    public SystemNews News { get; init; } = new();
+    /// <summary>Reports kernel state of this node that other programs have removed.</summary>
+    public KernelDriftEvents DriftEvents { get; init; } = new();
 
     /// <summary>Problems of this node that status shows.</summary>
     public NodeProblems Problems { get; init; } = new(Time);
 
-    /// <summary>What the redundancy engine observes.</summary>
+    /// <summary>The network observations of the redundancy engine.</summary>
     public WireMonitor Wire { get; init; } = new(Time);
 
     /// <summary>The part of these services that status is computed from.</summary>
@@ -118,6 +118,6 @@ public sealed record NodeServices(
 
     private MembershipClock Membership { get; } = new(Time);
 
-    /// <summary>Which of them know what of the VIPs.</summary>
-    public VipPrograms VipPrograms { get; } = new();
+    /// <summary>The VIP states that the notify programs were last run for.</summary>
+    public VipNotifier VipPrograms { get; } = new();
 }

@@ -9,13 +9,13 @@ using HaActors.Net.Status;
 namespace HaActors.Host;
 
 /// <summary>
-/// Keeps the bans of this node for its next start, in the folder that systemd gives it (StateDirectory=). The first line says which form the others have: a
-/// ban each, its parts between tabs. Written by a task of its own, the newest state last; safe from every thread.
+/// Persists this node's bans in the systemd state directory (StateDirectory=). The first line identifies the format; each other line is one
+/// ban with tab-separated fields. A background task writes the file, the newest state last. Thread-safe.
 /// </summary>
-/// <param name="problems">Has a problem while a write has failed; the write is retried until it succeeds.</param>
+/// <param name="problems">Holds a problem while writing fails; the write is retried until it succeeds.</param>
 internal sealed class BanFile(string path, NodeProblems? problems = null) : IBanStore
 {
-    private const string Form = "haactors-bans 1";
+    private const string FormatHeader = "haactors-bans 1";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
@@ -24,20 +24,20 @@ internal sealed class BanFile(string path, NodeProblems? problems = null) : IBan
     private Task _writing = Task.CompletedTask;
     private bool _hasFailed;
 
-    /// <summary>Where systemd says; null: it says nothing, and bans are kept by the other nodes alone.</summary>
-    public static BanFile? OfService(NodeProblems problems) =>
+    /// <summary>Returns null if systemd provides no state directory. Only the other nodes keep the bans then.</summary>
+    public static BanFile? InStateDirectory(NodeProblems problems) =>
         StateFolder.PathOf("bans") is { } file ? new BanFile(file, problems) : null;
 
-    /// <summary>What was written last; none if there is no such file, or another version has written it.</summary>
+    /// <summary>Reads the stored bans. Returns none if the file is missing or has another format version.</summary>
     public IEnumerable<Ban> Read()
     {
         try
         {
-            return File.Exists(path) && File.ReadAllLines(path) is [Form, .. var lines] ? [.. lines.Select(Parse).OfType<Ban>()] : [];
+            return File.Exists(path) && File.ReadAllLines(path) is [FormatHeader, .. var lines] ? [.. lines.Select(Parse).OfType<Ban>()] : [];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            Complain(error);
+            LogFailure(error);
             return [];
         }
     }
@@ -52,8 +52,8 @@ internal sealed class BanFile(string path, NodeProblems? problems = null) : IBan
         }
     }
 
-    /// <summary>Ends when all is written.</summary>
-    public Task WrittenAsync()
+    /// <summary>Completes when all pending writes are done.</summary>
+    public Task FlushAsync()
     {
         lock (_lock)
             return _writing;
@@ -77,14 +77,14 @@ internal sealed class BanFile(string path, NodeProblems? problems = null) : IBan
 
             try
             {
-                AtomicFile.Write(path, Encoding.UTF8.GetBytes(string.Concat(bans.Select(Line).Prepend(Form).Select(line => $"{line}\n"))));
+                AtomicFile.Write(path, Encoding.UTF8.GetBytes(string.Concat(bans.Select(FormatLine).Prepend(FormatHeader).Select(line => $"{line}\n"))));
                 _hasFailed = false;
                 problems?.Clear("state", path);
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
                 if (!_hasFailed)
-                    Complain(error);
+                    LogFailure(error);
                 _hasFailed = true;
                 problems?.Raise("state", path, $"bans cannot be written to {path}, so they are lost if all nodes stop: {error.Message}");
                 await Task.Delay(RetryInterval);
@@ -94,16 +94,16 @@ internal sealed class BanFile(string path, NodeProblems? problems = null) : IBan
         }
     }
 
-    private void Complain(Exception error) => HostLog.Current.Warning("bans", $"{path}: {error.Message}; bans are lost if all nodes stop at once");
+    private void LogFailure(Exception error) => HostLog.Current.Warning("bans", $"{path}: {error.Message}; bans are lost if all nodes stop at once");
 
-    private static string Line(Ban ban) => string.Create(
+    private static string FormatLine(Ban ban) => string.Create(
         CultureInfo.InvariantCulture,
         $"{ban.Network}\t{ban.SetUnixMs}\t{ban.EndUnixMs}\t{(ban.IsLifted ? "lifted" : "banned")}\t{ban.Node}\t{ban.Cause}{(ban.KeptUnixMs > ban.EndUnixMs ? $"\t{ban.KeptUnixMs}" : "")}");
 
     private static Ban? Parse(string line) =>
         line.Split('\t') is [var network, var set, var end, var state, var node, var cause, .. var kept]
             && Number(set) is { } setMs && Number(end) is { } endMs && Number(kept is [] ? end : kept[0]) is { } keptMs
-            && new Ban(network, setMs, endMs, state == "lifted", node, cause) { KeptUnixMs = keptMs } is { IsWhole: true } ban ? ban : null;
+            && new Ban(network, setMs, endMs, state == "lifted", node, cause) { KeptUnixMs = keptMs } is { IsValid: true } ban ? ban : null;
 
     private static long? Number(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -2,10 +2,12 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host;
 
-/// <summary><c>haactors check</c>: reads a configuration without acting on it.</summary>
+/// <summary><c>haactors check</c>: validates a configuration without applying it.</summary>
 internal static class CheckCommand
 {
-    /// <param name="interfaces">Of the machine that the file is checked for; rules about missing ones are left to its node.</param>
+    /// <param name="interfaces">
+    /// The interfaces of the target machine. Checks that need a missing interface are left to node startup.
+    /// </param>
     public static int Run(string file, Interfaces interfaces, TextWriter output, TextWriter errors)
     {
         var result = new HaConfigReader(interfaces, Environment.MachineName).ReadFile(file, revision: 1);
@@ -13,9 +15,9 @@ internal static class CheckCommand
             errors.WriteLine(error);
         if (result.Settings is not { } settings)
             return ExitStatus.BadConfiguration;
-        if (settings.IsOpenToStrangers)
-            errors.WriteLine($"note: {CheckNotes.OpenPort(settings)}");
-        foreach (var note in CheckNotes.Of(settings, interfaces, DateTime.UtcNow).Concat(ExposedFiles.Notes(settings, result.Written)))
+        if (settings.AllowsUnauthenticatedPeers)
+            errors.WriteLine($"note: {ConfigWarnings.UnauthenticatedClusterPort(settings)}");
+        foreach (var note in ConfigWarnings.Find(settings, interfaces, DateTime.UtcNow).Concat(ExposedFiles.Warnings(settings, result.Written)))
             errors.WriteLine($"note: {note}");
         output.WriteLine($"{file} is good: {Count(settings.Services.Vips.Length, "VIP")}, {Count(settings.Services.Frontends.Length, "frontend")}, {Count(settings.Services.Backends.Length, "backend")}");
         return ExitStatus.Success;

@@ -2,15 +2,17 @@ using HaActors.Host.Logging;
 
 namespace HaActors.Host;
 
-/// <summary>What a process says that meets an error of its own: the whole of it in the log, one sentence on standard error.</summary>
+/// <summary>Reports internal errors: in full to the log, and as one line to standard error.</summary>
 internal static class CrashReport
 {
-    /// <summary>Catches what no other code did, on whatever thread. The crash guard of the redundancy engine then takes the addresses off.</summary>
+    /// <summary>
+    /// Installs handlers for unhandled exceptions on any thread. The redundancy engine's crash guard then removes the VIPs.
+    /// </summary>
     public static void Install(TextWriter errors)
     {
         AppDomain.CurrentDomain.UnhandledException += (_, args) =>
         {
-            Say(args.ExceptionObject as Exception, errors);
+            Report(args.ExceptionObject as Exception, errors);
             Environment.Exit(ExitStatus.Fault);
         };
         TaskScheduler.UnobservedTaskException += (_, args) =>
@@ -20,22 +22,22 @@ internal static class CrashReport
         };
     }
 
-    public static void Say(Exception? error, TextWriter errors)
+    public static void Report(Exception? error, TextWriter errors)
     {
         HostLog.Current.Error("host", $"internal error: {error}");
-        Tell($"internal error, the log has the details: {error?.GetBaseException().Message.ReplaceLineEndings(" ")}", errors);
+        PrintError($"internal error, the log has the details: {error?.GetBaseException().Message.ReplaceLineEndings(" ")}", errors);
     }
 
-    /// <summary>Says a sentence, unless standard error itself is what fails.</summary>
-    public static void Tell(string sentence, TextWriter errors)
+    /// <summary>Writes a message to standard error and ignores write failures.</summary>
+    public static void PrintError(string message, TextWriter errors)
     {
         try
         {
-            errors.WriteLine($"haactors: {sentence}");
+            errors.WriteLine($"haactors: {message}");
         }
         catch (IOException)
         {
-            // The exit status has to do.
+            // Only the exit status is left to report the error.
         }
     }
 }

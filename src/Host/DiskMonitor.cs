@@ -3,9 +3,9 @@ using HaActors.Net.Status;
 namespace HaActors.Host;
 
 /// <summary>Raises a problem while a disk that the node writes to is full, and when lines of the session log are lost.</summary>
-/// <param name="folders">Where the node writes.</param>
+/// <param name="folders">The folders that the node writes to.</param>
 /// <param name="lostSessionLines">Reads the number of lines lost since the process started.</param>
-/// <param name="freeBytes">Of the file system with a folder; null: unknown.</param>
+/// <param name="freeBytes">Returns the free space of a folder's file system, or null if unknown.</param>
 internal sealed class DiskMonitor(NodeProblems problems, IReadOnlyList<string> folders, Func<long> lostSessionLines, Func<string, long?> freeBytes)
 {
     /// <summary>How long status shows a lost log line.</summary>
@@ -28,7 +28,7 @@ internal sealed class DiskMonitor(NodeProblems problems, IReadOnlyList<string> f
         return [.. folders.OfType<string>().Where(folder => folder.Length > 0).Distinct()];
     }
 
-    /// <summary>Null: the folder is missing, or its file system has no size.</summary>
+    /// <summary>Returns null if the folder is missing or its file system reports no size.</summary>
     public static long? FreeBytesAt(string folder)
     {
         try

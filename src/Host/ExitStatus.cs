@@ -11,12 +11,12 @@ internal static class ExitStatus
     /// <summary>The command line is wrong.</summary>
     public const int Usage = 2;
 
-    /// <summary>A good configuration could not be put into force: port in use, interface or privilege missing.</summary>
+    /// <summary>A valid configuration could not be applied: a port is in use, or an interface or privilege is missing.</summary>
     public const int StartFailed = 3;
 
-    /// <summary>An error of the program itself; the log has it.</summary>
+    /// <summary>An internal error. The log has the details.</summary>
     public const int Fault = 4;
 
-    /// <summary>What there was to say could not be written, as on a full disk.</summary>
+    /// <summary>The output could not be written, for example to a full disk.</summary>
     public const int OutputFailed = 5;
 }

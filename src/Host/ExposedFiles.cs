@@ -2,26 +2,26 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host;
 
-/// <summary>Finds files with private keys or passwords that every account of this machine can read.</summary>
+/// <summary>Finds world-readable files that contain private keys or passwords.</summary>
 internal static class ExposedFiles
 {
-    /// <summary>One sentence each.</summary>
-    /// <param name="written">The values of the configuration, with the files that they stand in.</param>
-    public static IEnumerable<string> Notes(HostSettings settings, IReadOnlyCollection<WrittenValue> written)
+    /// <summary>Returns one message per file.</summary>
+    /// <param name="written">The configured values, with their source files.</param>
+    public static IEnumerable<string> Warnings(HostSettings settings, IReadOnlyCollection<WrittenValue> written)
     {
-        foreach (var (key, file) in Keys(settings).DistinctBy(each => each.File).Where(each => FileRights.IsOpenToRead(each.File)))
+        foreach (var (key, file) in Keys(settings).DistinctBy(each => each.File).Where(each => FilePermissions.IsWorldReadable(each.File)))
             yield return $"{key}: every account of this machine can read the private key in {file}";
 
         var secrets = from pair in written.Zip(Secrets.Hide(written, onlyKnownSecrets: true))
                       where pair.First.Value != pair.Second.Value
                       group pair.First.Path by FileOf(pair.First.Source) into file
-                      where FileRights.IsOpenToRead(file.Key)
+                      where FilePermissions.IsWorldReadable(file.Key)
                       select $"{file.First()}: every account of this machine can read it in {file.Key}";
         foreach (var secret in secrets)
             yield return secret;
     }
 
-    /// <summary>Of FILE:LINE.</summary>
+    /// <summary>Extracts the full file path from FILE:LINE.</summary>
     private static string FileOf(string source) => source.LastIndexOf(':') is > 0 and var colon ? Path.GetFullPath(source[..colon]) : "";
 
     private static IEnumerable<(string Key, string File)> Keys(HostSettings settings) =>

@@ -12,18 +12,18 @@ using HaActors.Net.Model;
 namespace HaActors.Host;
 
 /// <summary>
-/// <c>haactors hand-over</c>: stops a node that the others do not understand, without breaking its connections. While it stops, this program has the
-/// machine go on receiving for its addresses, and the other nodes send the packets of connections that they do not know here.
+/// <c>haactors hand-over</c>: stops a node whose protocol is incompatible with its peers, without breaking its connections. While the node
+/// stops, this command keeps the machine receiving on the VIPs, and the other nodes forward packets of unknown connections to it.
 /// </summary>
 internal static class HandOverCommand
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
 
-    // For the other nodes' own limits, which begin a little later.
-    private static readonly TimeSpan Reserve = TimeSpan.FromSeconds(10);
+    // Covers the other nodes' timeouts, which start slightly later.
+    private static readonly TimeSpan LifetimeMargin = TimeSpan.FromSeconds(10);
 
-    /// <param name="stop">Program and arguments; ends when the node has ended.</param>
-    /// <returns>The exit status of <paramref name="stop"/>, or why it was not run.</returns>
+    /// <param name="stop">The program that stops the node, with its arguments. It must exit when the node has stopped.</param>
+    /// <returns>The exit status of <paramref name="stop"/>, or a failure status if it was not run.</returns>
     public static int Run(string file, string[] stop, TextWriter errors)
     {
         var interfaces = Interfaces.OfThisMachine();
@@ -43,21 +43,21 @@ internal static class HandOverCommand
     {
         var node = settings.Services.Node;
         using var network = new HandoverNetwork(node.Interface, node.Address, errors.WriteLine);
-        await using var visitor = new ClusterVisitor(settings);
-        var members = await MembersAsync(settings, visitor);
+        await using var client = new ClusterQueryClient(settings);
+        var members = await MembersAsync(settings, client);
         if (members.IsEmpty)
-            return Refuse("no other seed has a cluster that this version understands", errors);
+            return Fail("no other seed has a cluster that this version understands", errors);
 
         foreach (var vip in vips)
         {
-            if (await network.KeepAsync(vip, vip.DrainTimeout + Reserve) is not { } own)
-                return Refuse($"{vip.Name}: its connections cannot be kept", errors);
+            if (await network.KeepAsync(vip, vip.DrainTimeout + LifetimeMargin) is not { } own)
+                return Fail($"{vip.Name}: its connections cannot be kept", errors);
 
-            var word = new HandoverMessages.HandOverReady(vip.Name, HandoverMessages.HandOverReady.Unasked, KeeperRoute.From(node.Name, own));
+            var message = new HandoverMessages.HandOverReady(vip.Name, HandoverMessages.HandOverReady.Unsolicited, NodeRoute.From(node.Name, own));
             foreach (var member in members)
             {
-                if (!await visitor.HasHeardAsync(member, word, AnswerLimit))
-                    return Refuse($"{vip.Name}: {member} does not answer", errors);
+                if (!await client.TrySendOfferAsync(member, message, ReplyTimeout))
+                    return Fail($"{vip.Name}: {member} does not answer", errors);
             }
         }
 
@@ -69,25 +69,25 @@ internal static class HandOverCommand
         }
         catch (Win32Exception e)
         {
-            return Refuse($"{stop[0]}: {e.Message}", errors);
+            return Fail($"{stop[0]}: {e.Message}", errors);
         }
         finally
         {
             foreach (var (vip, member) in vips.SelectMany(_ => members, (vip, member) => (vip, member)))
-                visitor.Tell(member, new HandoverMessages.KeepingEnded(vip.Name, node.Name, null));
+                client.Tell(member, new HandoverMessages.KeepingEnded(vip.Name, node.Name, null));
         }
     }
 
-    private static async Task<ImmutableArray<string>> MembersAsync(HostSettings settings, ClusterVisitor visitor)
+    private static async Task<ImmutableArray<string>> MembersAsync(HostSettings settings, ClusterQueryClient client)
     {
         var own = new HostPort(settings.Services.Node.Address.ToString(), settings.Cluster.Port);
-        var found = await Task.WhenAll(settings.Cluster.Seeds.Where(seed => seed != own).Select(seed => visitor.MembersAroundAsync(seed, AnswerLimit)));
+        var found = await Task.WhenAll(settings.Cluster.Seeds.Where(seed => seed != own).Select(seed => client.QueryMembersAsync(seed, ReplyTimeout)));
         return [.. found.SelectMany(members => members ?? []).Distinct()];
     }
 
-    private static int Refuse(string why, TextWriter errors)
+    private static int Fail(string reason, TextWriter errors)
     {
-        errors.WriteLine($"haactors: {why}; nothing was stopped");
+        errors.WriteLine($"haactors: {reason}; nothing was stopped");
         return ExitStatus.StartFailed;
     }
 }

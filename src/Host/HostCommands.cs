@@ -9,11 +9,11 @@ namespace HaActors.Host;
 /// <summary>The command line of <c>haactors</c>.</summary>
 internal static class HostCommands
 {
-    private const string Statuses =
+    private const string ExitStatusHelp =
         "Exit status: 0 good, 1 errors in the configuration (each a line on stderr), 2 wrong usage, 3 start failed "
         + "(port in use, interface or privilege missing), 4 internal error, 5 output could not be written.";
 
-    /// <summary>Where the package's service has it, too.</summary>
+    /// <summary>The path that the packaged service also uses.</summary>
     private const string DefaultConfig = "/etc/haactors/node.conf";
 
     public static int Run(string[] args, TextWriter output, TextWriter errors)
@@ -24,7 +24,7 @@ internal static class HostCommands
         }
         catch (IOException e)
         {
-            CrashReport.Tell($"cannot write the output: {e.Message}", errors);
+            CrashReport.PrintError($"cannot write the output: {e.Message}", errors);
             return ExitStatus.OutputFailed;
         }
     }
@@ -43,7 +43,7 @@ internal static class HostCommands
     private static RootCommand Build(TextWriter output, TextWriter errors)
     {
         var root = new RootCommand(
-            "Keeps services reachable: floats addresses between machines, checks servers, carries connections to them.\n\n" + Statuses);
+            "Keeps services reachable: floats addresses between machines, checks servers, carries connections to them.\n\n" + ExitStatusHelp);
         root.Add(WithConfig("node", "Runs this machine's node in the foreground. Logs go to stdout. SIGTERM and SIGINT stop it in order, a second one at once.",
             file => NodeCommand.Run(ConfigSource.File(file), errors)));
         root.Add(WithConfig("check", "Reads a configuration and tells everything that is wrong with it.",

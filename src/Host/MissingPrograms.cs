@@ -3,16 +3,16 @@ using HaActors.Net.Model;
 namespace HaActors.Host;
 
 /// <summary>
-/// Finds programs of a configuration that this machine cannot run. That is no error of the file: it may be for another machine, or the
-/// program may come later.
+/// Finds configured programs that this machine cannot run. This is not an error: the file may be for another machine, or the program may be
+/// installed later.
 /// </summary>
 internal static class MissingPrograms
 {
     private const UnixFileMode Execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    /// <summary>One sentence for each program, with the first key that names it.</summary>
-    public static IEnumerable<string> Of(ServiceSettings settings) =>
-        from named in NamedProgram.Of(settings).DistinctBy(named => named.Program)
+    /// <summary>Returns one message per program, with the first key that refers to it.</summary>
+    public static IEnumerable<string> Warnings(ServiceSettings settings) =>
+        from named in ConfiguredProgram.Of(settings).DistinctBy(named => named.Program)
         let fault = Fault(named.Program)
         where fault is not null
         select $"{named.Key} = {named.Program}: {fault}";

@@ -9,35 +9,35 @@ using HaActors.Host.Peers;
 
 namespace HaActors.Host;
 
-/// <summary>Keeps one node running until it is told to stop: an incarnation after the other.</summary>
+/// <summary>Runs a node until it receives a stop signal, starting a new incarnation whenever one terminates.</summary>
 internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopSignals signals)
 {
     private const string Source = "host";
 
-    /// <summary>Limit on the start of all listeners.</summary>
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
+    /// <summary>Timeout for opening all listeners.</summary>
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Kept from the time for an orderly stop for the release of the addresses and for leaving the cluster.</summary>
+    /// <summary>The part of the shutdown timeout reserved for releasing the VIPs and leaving the cluster.</summary>
     private static readonly TimeSpan LeaveReserve = TimeSpan.FromSeconds(4);
 
-    private static readonly TimeSpan ShortestDrain = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long an operator's request waits for the next incarnation. It covers the first pause and a start.</summary>
     private static readonly TimeSpan RejoinWait = TimeSpan.FromSeconds(2);
 
     private readonly GuardianLink _link = new(RejoinWait);
     private readonly Backoff _backoff = new();
-    private readonly ServiceManager _systemd = ServiceManager.OfThisProcess();
+    private readonly SystemdNotifier _systemd = SystemdNotifier.OfThisProcess();
 
     private volatile Incarnation? _incarnation;
 
     /// <summary>Whether this node has left its cluster for another one.</summary>
-    private bool _moves;
+    private bool _isSwitchingCluster;
 
     private HostSettings Settings => reloader.Current;
 
-    /// <summary>Runs until a stop is asked for; the exit status.</summary>
-    /// <param name="errors">Takes the sentence that says why the start failed.</param>
+    /// <summary>Runs until a stop is requested and returns the exit status.</summary>
+    /// <param name="errors">Receives the error message if the start fails.</param>
     public async Task<int> RunAsync(TextWriter errors)
     {
         using var socket = OpenHaproxySocket(errors);
@@ -46,7 +46,7 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         using var pbm = OpenPbm(errors);
         if (pbm is null)
             return ExitStatus.StartFailed;
-        // No cluster hears of a node whose pages have no place.
+        // Bind the status pages first, so that a node that cannot bind them never contacts the cluster.
         await using var pages = new StatusPages(Settings.Admin.Http, Settings.Services.Node.Name, services.Tally);
         Incarnation incarnation;
         try
@@ -55,13 +55,13 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         }
         catch (Exception e) when (Settings.Akka.Length > 0)
         {
-            // Only Akka itself knows which values its keys may have.
+            // Only Akka can validate the values of its own keys.
             errors.WriteLine($"haactors: cannot start with this akka block: {Printable.Of(e.GetBaseException().Message)}");
             return ExitStatus.BadConfiguration;
         }
 
         pbm.Serve(incarnation.Managed);
-        var started = incarnation.StartFailureAsync(StartLimit);
+        var started = incarnation.WaitForStartAsync(StartTimeout);
         _ = SearchAsync(incarnation, wasRemoved: false);
         await Task.WhenAny(started, signals.StopRequested);
         if (started.IsCompleted && await started is { } failure)
@@ -75,16 +75,16 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         pages.Console = socket.Console = incarnation.Console;
         signals.ReloadRequested += Reload;
         HostLog.Current.Info(Source, $"node {Settings.Services.Node.Name} serves {Settings.Services.Vips.Length} VIPs and {Settings.Services.Frontends.Length} frontends");
-        if (Settings.IsOpenToStrangers)
-            HostLog.Current.Warning(Source, CheckNotes.OpenPort(Settings));
+        if (Settings.AllowsUnauthenticatedPeers)
+            HostLog.Current.Warning(Source, ConfigWarnings.UnauthenticatedClusterPort(Settings));
         _systemd.Ready();
-        _ = new OwnAddressWatch(Settings.Services, Interfaces.OfThisMachine, LostAddress, text => HostLog.Current.Info(Source, text)).RunAsync(signals.StopRequested);
-        while (await Task.WhenAny(signals.StopRequested, incarnation.Ended) != signals.StopRequested)
+        _ = new NodeAddressMonitor(Settings.Services, Interfaces.OfThisMachine, OnAddressLost, text => HostLog.Current.Info(Source, text)).RunAsync(signals.StopRequested);
+        while (await Task.WhenAny(signals.StopRequested, incarnation.Terminated) != signals.StopRequested)
         {
-            if (await NextAsync() is not { } next)
+            if (await RestartAsync() is not { } next)
             {
                 _systemd.Stopping();
-                await new BareStop(Settings, services).RunAsync(DrainLimit, signals.HurryRequested);
+                await new ActorlessShutdown(Settings, services).RunAsync(DrainTimeout, signals.ForceStopRequested);
                 return ExitStatus.Success;
             }
 
@@ -97,12 +97,12 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         return ExitStatus.Success;
     }
 
-    /// <summary>Null: its place cannot be had, which was said.</summary>
-    private HaproxySocket? OpenHaproxySocket(TextWriter errors)
+    /// <summary>Returns null after reporting that the socket is not available.</summary>
+    private StatsSocketServer? OpenHaproxySocket(TextWriter errors)
     {
         try
         {
-            return HaproxySocket.Start(Settings.Admin.HaproxySocket, Settings.Services.Node.Name, services.Tally);
+            return StatsSocketServer.Start(Settings.Admin.HaproxySocket, Settings.Services.Node.Name, services.Tally);
         }
         catch (IOException e)
         {
@@ -130,10 +130,10 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         _incarnation = incarnation;
         ApplySettings apply = incarnation.ReconfigureAsync;
         reloader.Apply = apply;
-        _ = incarnation.Ended.ContinueWith(_ => reloader.EndOf(apply), TaskScheduler.Default);
+        _ = incarnation.Terminated.ContinueWith(_ => reloader.ClearApply(apply), TaskScheduler.Default);
     }
 
-    private void LostAddress(string text)
+    private void OnAddressLost(string text)
     {
         HostLog.Current.Warning(Source, text);
         _incarnation?.Warn(Settings.Services.Node.Name, text);
@@ -148,19 +148,19 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         _systemd.Ready();
     }
 
-    /// <summary>The incarnation after one that ended; null: a stop was asked for meanwhile.</summary>
-    private async Task<Incarnation?> NextAsync()
+    /// <summary>Starts the next incarnation. Returns null if a stop was requested meanwhile.</summary>
+    private async Task<Incarnation?> RestartAsync()
     {
         while (true)
         {
-            var moves = _moves;
-            _moves = false;
-            if (!moves && !await PauseAsync())
+            var isSwitchingCluster = _isSwitchingCluster;
+            _isSwitchingCluster = false;
+            if (!isSwitchingCluster && !await BackOffAsync())
                 return null;
             try
             {
                 var next = Incarnation.Start(reloader, services, _link);
-                _ = SearchAsync(next, wasRemoved: !moves);
+                _ = SearchAsync(next, wasRemoved: !isSwitchingCluster);
                 return next;
             }
             catch (Exception e)
@@ -170,8 +170,8 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
         }
     }
 
-    /// <summary>False: a stop was asked for meanwhile.</summary>
-    private async Task<bool> PauseAsync()
+    /// <summary>Returns false if a stop was requested meanwhile.</summary>
+    private async Task<bool> BackOffAsync()
     {
         var wait = _backoff.Next();
         HostLog.Current.Warning(Source, $"this node is out of the cluster; its addresses and connections go on, it joins again in {wait.TotalSeconds:0} s");
@@ -180,19 +180,19 @@ internal sealed class NodeRunner(Reloader reloader, NodeServices services, StopS
 
     private async Task SearchAsync(Incarnation incarnation, bool wasRemoved)
     {
-        if (await new ClusterSearch(Settings, incarnation, services.Outside, wasRemoved, signals.StopRequested).RunAsync())
-            _moves = true;
+        if (await new ClusterDiscovery(Settings, incarnation, services.Outside, wasRemoved, signals.StopRequested).RunAsync())
+            _isSwitchingCluster = true;
     }
 
-    private TimeSpan DrainLimit =>
-        Settings.ShutdownTimeout - LeaveReserve is var drain && drain > ShortestDrain ? drain : ShortestDrain;
+    private TimeSpan DrainTimeout =>
+        Settings.ShutdownTimeout - LeaveReserve is var drain && drain > MinDrainTimeout ? drain : MinDrainTimeout;
 
     private async Task StopAsync(Incarnation incarnation)
     {
         _systemd.Stopping();
         HostLog.Current.Info(Source, $"stopping, for at most {Durations.Format(Settings.ShutdownTimeout)}; a second signal hurries");
-        var deadline = Task.WhenAny(Task.Delay(Settings.ShutdownTimeout), signals.HurryRequested);
-        var stopped = incarnation.StopServingAsync(DrainLimit, Settings.ShutdownTimeout);
+        var deadline = Task.WhenAny(Task.Delay(Settings.ShutdownTimeout), signals.ForceStopRequested);
+        var stopped = incarnation.StopServingAsync(DrainTimeout, Settings.ShutdownTimeout);
         await Task.WhenAny(stopped, deadline);
         await Task.WhenAny(incarnation.LeaveAsync(), deadline);
         HostLog.Current.Info(Source, deadline.IsCompleted ? "stopped without waiting any longer" : "stopped");

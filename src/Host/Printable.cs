@@ -1,8 +1,8 @@
 namespace HaActors.Host;
 
 /// <summary>
-/// Text from outside, such as a server's status line or a value of a file, on its way to a terminal or the log: control
-/// characters could end the line or command the terminal, so each becomes a question mark.
+/// Sanitizes external text, such as a server's status line, for a terminal or the log. Control characters become question marks, because
+/// they could end the line or control the terminal.
 /// </summary>
 internal static class Printable
 {

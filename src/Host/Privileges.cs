@@ -4,9 +4,9 @@ using HaActors.Net.Native;
 
 namespace HaActors.Host;
 
-/// <summary>What this process may do, against what its configuration needs.</summary>
-/// <param name="Effective">Set of capabilities, a bit each, numbered as in linux/capability.h.</param>
-/// <param name="FirstUnprivilegedPort">Lowest port that anybody may bind (ip(7), ip_unprivileged_port_start).</param>
+/// <summary>Compares the capabilities of this process with those that its configuration needs.</summary>
+/// <param name="Effective">The effective capability set, with bits numbered as in linux/capability.h.</param>
+/// <param name="FirstUnprivilegedPort">The lowest port that needs no capability to bind (ip(7), ip_unprivileged_port_start).</param>
 internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
 {
     private const int NetBindService = 10;
@@ -19,7 +19,7 @@ internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
         return new Privileges(Capabilities.Effective, int.Parse(port, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>One sentence for each capability that is needed and missing.</summary>
+    /// <summary>Returns one message per missing capability.</summary>
     public IEnumerable<string> Missing(HostSettings settings)
     {
         if (!settings.Services.Vips.IsEmpty)

@@ -2,11 +2,11 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host;
 
-/// <summary>Finds what keeps a configuration without errors from being put in force by a reload.</summary>
+/// <summary>Finds reasons why a valid configuration cannot be applied by a reload.</summary>
 internal static class ReloadCheck
 {
-    /// <summary>One sentence for each obstacle.</summary>
-    public static IEnumerable<string> Obstacles(
+    /// <summary>Returns one message per reason.</summary>
+    public static IEnumerable<string> FindErrors(
         HostSettings before, HostSettings after, ConfigChanges changes, Interfaces interfaces, Privileges privileges)
     {
         foreach (var path in changes.NeedRestart)
@@ -21,16 +21,16 @@ internal static class ReloadCheck
                 : $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
         }
 
-        foreach (var sentence in privileges.Missing(after))
-            yield return sentence;
+        foreach (var message in privileges.Missing(after))
+            yield return message;
 
-        // A port of our own is shared with our own new listener: only foreign ones are in the way.
+        // New listeners share ports with this node's existing ones, so only other processes can conflict.
         var ports = before.Services.Frontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port).ToHashSet();
         foreach (var frontend in after.Services.Frontends.Where(frontend => frontend.Kernel is null))
         {
             foreach (var bind in frontend.Binds.Where(bind => !ports.Contains(bind.Port)))
             {
-                if (StartCheck.BindFailure(bind, $"ha.frontends.{frontend.Name}.bind", onlyIfOurs: true) is { } failure)
+                if (StartCheck.BindFailure(bind, $"ha.frontends.{frontend.Name}.bind", ignoreNonLocal: true) is { } failure)
                     yield return failure;
             }
         }

@@ -13,35 +13,34 @@ namespace HaActors.Host;
 internal delegate Task<GuardianMessages.Reconfigured> ApplySettings(ServiceSettings next);
 
 /// <summary>
-/// Knows the configuration in force and puts a new one in its place: wholly, or not at all. One per process; safe from every
-/// thread, one reload at a time.
+/// Holds the active configuration and replaces it atomically. One instance per process. Thread-safe; reloads run one at a time.
 /// </summary>
 internal sealed class Reloader
 {
     private const string Source = "reload";
 
-    private static readonly CommandResult Rejoining = Refused([RejoiningException.Unavailable]);
+    private static readonly CommandResult Rejoining = Rejected([RejoiningException.Unavailable]);
 
     private readonly ConfigSource _source;
     private readonly Func<Interfaces> _interfaces;
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _reloadLock = new(1, 1);
     private volatile HostSettings _current;
     private ImmutableArray<WrittenValue> _written;
     private volatile ApplySettings? _apply;
     private TaskCompletionSource _nextActors = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <param name="source">Read anew at every reload.</param>
-    /// <param name="start">What it said at start; without errors.</param>
-    /// <param name="interfaces">Looks at the machine.</param>
+    /// <param name="source">Read again on every reload.</param>
+    /// <param name="start">The configuration read at startup. Must have no errors.</param>
+    /// <param name="interfaces">Reads the machine's current interfaces.</param>
     public Reloader(ConfigSource source, ConfigResult start, Func<Interfaces> interfaces)
     {
         (_source, _written, _interfaces) = (source, start.Written, interfaces);
         _current = start.Settings ?? throw new ArgumentException("a configuration with errors cannot be in force", nameof(start));
-        InForce = new SettingsInForce(_current.Services);
+        Active = new ActiveSettings(_current.Services);
     }
 
-    /// <summary>What the actors go by.</summary>
-    public SettingsInForce InForce { get; }
+    /// <summary>The settings that the actors use.</summary>
+    public ActiveSettings Active { get; }
 
     public HostSettings Current => _current;
 
@@ -55,10 +54,10 @@ internal sealed class Reloader
         }
     }
 
-    /// <summary>The actors behind this way to them have ended; a newer way stays.</summary>
-    public void EndOf(ApplySettings apply) => Interlocked.CompareExchange(ref _apply, null, apply);
+    /// <summary>Clears the callback of a terminated actor system, unless a newer one has replaced it.</summary>
+    public void ClearApply(ApplySettings apply) => Interlocked.CompareExchange(ref _apply, null, apply);
 
-    /// <summary>The values that the configuration in force spells out, without secrets.</summary>
+    /// <summary>Shows the values set explicitly in the active configuration, with secrets hidden.</summary>
     public CommandResult Show(RowFormat format) => new(true, Rows.Render(Secrets.Hide(_written).ToArray(), format));
 
     /// <summary>As <see cref="ReloadAsync"/>, but waits out a rejoin: the sender of a signal sees no refusal and would not try again.</summary>
@@ -74,13 +73,13 @@ internal sealed class Reloader
         }
     }
 
-    /// <summary>Reads the file again and puts it in force; every outcome is logged, too.</summary>
+    /// <summary>Rereads the file, applies it and logs the outcome.</summary>
     public async Task<CommandResult> ReloadAsync()
     {
-        await _turn.WaitAsync();
+        await _reloadLock.WaitAsync();
         try
         {
-            var result = await TryAsync();
+            var result = await ReloadCoreAsync();
             HostLog.Current.Write(result.Ok ? LogLevelName.Info : LogLevelName.Error, Source, result.Text);
             return result;
         }
@@ -91,23 +90,23 @@ internal sealed class Reloader
         }
         finally
         {
-            _turn.Release();
+            _reloadLock.Release();
         }
     }
 
-    private async Task<CommandResult> TryAsync()
+    private async Task<CommandResult> ReloadCoreAsync()
     {
         var interfaces = _interfaces();
         var revision = _current.Services.Revision + 1;
         var read = _source.Read(new HaConfigReader(interfaces, Environment.MachineName), revision);
         if (read.Settings is not { } next)
-            return Refused(read.Errors.Select(error => error.ToString()));
-        var changes = ConfigChanges.Between(_written, read.Written).WithOrders(_current.Services, next.Services);
-        if (changes.None)
+            return Rejected(read.Errors.Select(error => error.ToString()));
+        var changes = ConfigChanges.Between(_written, read.Written).WithReorderedBlocks(_current.Services, next.Services);
+        if (changes.IsEmpty)
             return new CommandResult(true, $"{_source.Name} says what is in force already (revision {_current.Services.Revision}); nothing was changed");
-        var obstacles = ReloadCheck.Obstacles(_current, next, changes, interfaces, Privileges.OfThisProcess()).ToArray();
-        if (obstacles.Length > 0)
-            return Refused(obstacles);
+        var errors = ReloadCheck.FindErrors(_current, next, changes, interfaces, Privileges.OfThisProcess()).ToArray();
+        if (errors.Length > 0)
+            return Rejected(errors);
         if (_apply is not { } apply)
             return Rejoining;
 
@@ -123,9 +122,10 @@ internal sealed class Reloader
         }
 
         if (outcome.IsRefused)
-            return Refused([outcome.Failure!]);
+            return Rejected([outcome.Failure!]);
 
-        // Only a restart changes it, also where a key has appeared beside the file: the other nodes would not understand this one.
+        // Cluster settings change only on restart, even if a key file has appeared next to the configuration. Otherwise this node could no
+        // longer communicate with its peers.
         _current = next with { Cluster = _current.Cluster };
         _written = read.Written;
         var changed = $"revision {revision} is in force; changed: {string.Join(", ", changes.Paths)}";
@@ -135,9 +135,9 @@ internal sealed class Reloader
     private ImmutableHashSet<string>? ChangedBackends(ServiceSettings next, ConfigChanges changes) =>
         _current.Services.Backends.Concat(next.Backends).Any(backend => backend.Servers.Any(server => !server.Health.Track.IsEmpty))
             ? null
-            // Their programs run after each reload.
+            // These backends run their notify programs after each reload.
             : changes.BackendsOnly?.Union(next.Backends.Where(backend => backend.Notify.First).Select(backend => backend.Name));
 
-    private static CommandResult Refused(IEnumerable<string> reasons) =>
+    private static CommandResult Rejected(IEnumerable<string> reasons) =>
         new(false, "nothing was changed:\n" + string.Join('\n', reasons));
 }

@@ -4,13 +4,16 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host;
 
-/// <summary>Finds programs that run as root without need, or that others than root could put something else in the place of (keepalived enable_script_security).</summary>
+/// <summary>
+/// Finds programs that run as root unnecessarily, or that run as root and can be replaced by a non-root user (keepalived
+/// enable_script_security).
+/// </summary>
 internal static class RootPrograms
 {
-    /// <summary>One sentence each.</summary>
-    public static IEnumerable<string> Notes(ServiceSettings settings)
+    /// <summary>Returns one message per finding.</summary>
+    public static IEnumerable<string> Warnings(ServiceSettings settings)
     {
-        var programs = NamedProgram.Of(settings).ToArray();
+        var programs = ConfiguredProgram.Of(settings).ToArray();
         if (ScriptUser.IsRootByDefault && programs.FirstOrDefault(program => program.User.Length == 0) is { } open)
         {
             yield return $"{open.Key} and whatever else names no {ScriptUserReader.Key} runs as root, as this machine has no account {ScriptUser.Default} "
@@ -19,7 +22,7 @@ internal static class RootPrograms
 
         foreach (var program in programs.Where(program => ScriptUser.IsRoot(program.User)).DistinctBy(program => program.Program))
         {
-            if (FileRights.OpenToChange(program.Program) is { } weakness)
+            if (FilePermissions.FindWritableByNonRoot(program.Program) is { } weakness)
                 yield return $"{program.Key} = {program.Program}: runs as root, and others than root may change {weakness}";
         }
     }

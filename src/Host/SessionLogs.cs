@@ -7,8 +7,8 @@ namespace HaActors.Host;
 /// <summary>Opens the session log of a node.</summary>
 internal static class SessionLogs
 {
-    /// <summary>Null: there is to be none.</summary>
-    /// <exception cref="IOException">Its file cannot be opened.</exception>
+    /// <summary>Returns null if no session log is configured.</summary>
+    /// <exception cref="IOException">The log file cannot be opened.</exception>
     public static SessionLog? Open(HostSettings settings)
     {
         if (settings.SessionLog is not { } log)
@@ -19,8 +19,8 @@ internal static class SessionLogs
         return new SessionLog(sink, log.Sample);
     }
 
-    /// <summary>One sentence if its file could not be opened, as far as that shows without making it.</summary>
-    public static IEnumerable<string> Faults(HostSettings settings)
+    /// <summary>Returns a warning if the log file evidently cannot be opened. Does not create the file.</summary>
+    public static IEnumerable<string> Warnings(HostSettings settings)
     {
         if (settings.SessionLog is not { File: { Length: > 0 } file })
             yield break;
@@ -31,7 +31,7 @@ internal static class SessionLogs
             yield return $"ha.log.sessions.to = {file}: there is no folder {folder} on this machine, so a node would not start";
     }
 
-    /// <summary>Its file was rotated away: lines go to a new one; where that cannot be had, the log of the process says so.</summary>
+    /// <summary>Reopens the file after log rotation. Logs a warning if that fails.</summary>
     public static void Reopen(SessionLog? log)
     {
         try

@@ -4,18 +4,18 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host;
 
-/// <summary>Finds what would keep a node from starting before anything is touched, to say it in plain words.</summary>
+/// <summary>Detects reasons why a node cannot start before anything is changed, so that they can be reported clearly.</summary>
 internal static class StartCheck
 {
-    /// <summary>One sentence for each obstacle.</summary>
-    public static IEnumerable<string> Obstacles(HostSettings settings, Interfaces interfaces, Privileges privileges)
+    /// <summary>Returns one message per reason.</summary>
+    public static IEnumerable<string> FindErrors(HostSettings settings, Interfaces interfaces, Privileges privileges)
     {
         var node = settings.Services.Node;
-        // VIPs wait for theirs.
+        // Only the node's own interface is required. A VIP waits for its interface to appear.
         if (!interfaces.Has(node.Interface))
-            yield return $"there is no interface {node.Interface} on this machine; it has {interfaces.Listed}";
-        foreach (var sentence in privileges.Missing(settings))
-            yield return sentence;
+            yield return $"there is no interface {node.Interface} on this machine; it has {interfaces.NameList}";
+        foreach (var message in privileges.Missing(settings))
+            yield return message;
         if (interfaces.Has(node.Interface) && BindFailure(new IPEndPoint(node.Address, settings.Cluster.Port), "ha.cluster.port") is { } cluster)
             yield return cluster;
         if (settings.Admin.Pbm.Endpoint is { } port && BindFailure(port, "ha.admin.pbm") is { } pbm)
@@ -24,9 +24,11 @@ internal static class StartCheck
             yield return http;
     }
 
-    /// <summary>Why an endpoint cannot be listened on, found by trying; null: it can. Frontends tell for themselves, they share ports.</summary>
-    /// <param name="onlyIfOurs">An address that is not on this machine now is no failure: it may be a VIP.</param>
-    public static string? BindFailure(IPEndPoint endpoint, string key, bool onlyIfOurs = false)
+    /// <summary>
+    /// Tries to listen on an endpoint and returns the error, or null on success. Frontends share ports and report their own errors.
+    /// </summary>
+    /// <param name="ignoreNonLocal">Accept an address that is not on this machine now, because it may be a VIP.</param>
+    public static string? BindFailure(IPEndPoint endpoint, string key, bool ignoreNonLocal = false)
     {
         try
         {
@@ -34,7 +36,7 @@ internal static class StartCheck
             listener.Start();
             return null;
         }
-        catch (SocketException e) when (onlyIfOurs && e.SocketErrorCode == SocketError.AddressNotAvailable)
+        catch (SocketException e) when (ignoreNonLocal && e.SocketErrorCode == SocketError.AddressNotAvailable)
         {
             return null;
         }

@@ -4,37 +4,37 @@ using HaActors.Host.Logging;
 namespace HaActors.Host;
 
 /// <summary>
-/// SIGTERM and SIGINT: the first asks for an orderly stop, the second hurries it. SIGUSR1 asks for new log files, SIGHUP for a reload and new
-/// log files.
+/// Handles process signals. The first SIGTERM or SIGINT requests a graceful stop and the second forces it. SIGUSR1 reopens the log files.
+/// SIGHUP reopens them and reloads.
 /// </summary>
 internal sealed class StopSignals : IDisposable
 {
-    // signal(7), all architectures that .NET runs on; the runtime has no name for it.
+    // From signal(7); the same on all architectures that .NET supports. The runtime has no name for it.
     private const PosixSignal UserSignal1 = (PosixSignal)10;
 
     private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _hurry = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _forceStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PosixSignalRegistration[] _registrations;
 
     public StopSignals() => _registrations =
     [
-        PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop),
-        PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop),
-        PosixSignalRegistration.Create(PosixSignal.SIGHUP, Reload),
-        PosixSignalRegistration.Create(UserSignal1, Reopen),
+        PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal),
+        PosixSignalRegistration.Create(PosixSignal.SIGINT, OnStopSignal),
+        PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnReloadSignal),
+        PosixSignalRegistration.Create(UserSignal1, OnReopenSignal),
     ];
 
-    /// <summary>Raised by every SIGHUP, on a thread of the runtime's.</summary>
+    /// <summary>Raised on a runtime thread for every SIGHUP.</summary>
     public event Action? ReloadRequested;
 
-    /// <summary>Raised by every SIGUSR1 and SIGHUP, also before there is anything to reload, on a thread of the runtime's.</summary>
+    /// <summary>Raised on a runtime thread for every SIGUSR1 and SIGHUP, even during startup.</summary>
     public event Action? ReopenRequested;
 
-    /// <summary>Ends with the first signal.</summary>
+    /// <summary>Completes on the first stop signal.</summary>
     public Task StopRequested => _stop.Task;
 
-    /// <summary>Ends with the second signal.</summary>
-    public Task HurryRequested => _hurry.Task;
+    /// <summary>Completes on the second stop signal.</summary>
+    public Task ForceStopRequested => _forceStop.Task;
 
     public void Dispose()
     {
@@ -42,22 +42,22 @@ internal sealed class StopSignals : IDisposable
             registration.Dispose();
     }
 
-    private void Stop(PosixSignalContext context)
+    private void OnStopSignal(PosixSignalContext context)
     {
         context.Cancel = true;
         if (!_stop.TrySetResult())
-            _hurry.TrySetResult();
+            _forceStop.TrySetResult();
     }
 
-    private void Reopen(PosixSignalContext context)
+    private void OnReopenSignal(PosixSignalContext context)
     {
         context.Cancel = true;
         ReopenRequested?.Invoke();
     }
 
-    private void Reload(PosixSignalContext context)
+    private void OnReloadSignal(PosixSignalContext context)
     {
-        Reopen(context);
+        OnReopenSignal(context);
         if (ReloadRequested is { } reload)
             reload();
         else

@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Host;
 
-/// <summary>What <c>haactors version</c> prints.</summary>
+/// <summary>The output of <c>haactors version</c>.</summary>
 internal static class VersionLines
 {
-    /// <summary>Assemblies of this repository say so in this attribute, stand-ins included.</summary>
+    /// <summary>Identifies the assemblies built from this repository, including stand-ins.</summary>
     private static readonly string OwnCompany = typeof(VersionLines).Assembly.GetCustomAttribute<AssemblyCompanyAttribute>()!.Company;
 
     /// <summary>Version of the product.</summary>

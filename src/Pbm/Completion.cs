@@ -2,16 +2,16 @@ using HaActors.PbmProtocol;
 
 namespace HaActors.Pbm;
 
-/// <summary>What may follow a line that has been typed so far.</summary>
+/// <summary>Tab completion for command lines.</summary>
 internal static class Completion
 {
-    /// <summary>What an argument may name, such as VIPs, asked of the node.</summary>
-    public delegate Task<IReadOnlyList<string>> Names(string argument);
+    /// <summary>Queries the node for the possible values of an argument, such as VIP names.</summary>
+    public delegate Task<IReadOnlyList<string>> NameProvider(string argument);
 
-    /// <param name="own">First words that are no palette's.</param>
+    /// <param name="builtIns">Built-in commands, which are not palettes.</param>
     /// <param name="line">Text up to the cursor.</param>
-    /// <returns>Every whole word that the last word of the line may become, sorted.</returns>
-    public static async Task<IReadOnlyList<string>> FindAsync(IReadOnlyList<PaletteHelp> palettes, string[] own, string line, Names names)
+    /// <returns>The sorted completions for the last word of the line.</returns>
+    public static async Task<IReadOnlyList<string>> FindAsync(IReadOnlyList<PaletteHelp> palettes, string[] builtIns, string line, NameProvider names)
     {
         var words = Prompt.Split(line).ToList();
         if (line.Length == 0 || char.IsWhiteSpace(line[^1]))
@@ -23,33 +23,33 @@ internal static class Completion
 
         var palette = palettes.FirstOrDefault(candidate => candidate.Name == words[0]);
         var command = words.Count > 1 ? palette?.Commands.FirstOrDefault(candidate => candidate.Name == words[1]) : null;
-        var proposals = last switch
+        var candidates = last switch
         {
-            0 => palettes.Select(candidate => candidate.Name).Concat(help ? [] : own),
+            0 => palettes.Select(candidate => candidate.Name).Concat(help ? [] : builtIns),
             1 => palette?.Commands.Select(candidate => candidate.Name) ?? [],
             _ when help || command == null => [],
-            // Switches and values take turns behind the command.
+            // After the command, switches and values alternate.
             _ when last % 2 == 0 => command.Arguments.Select(argument => argument.Switches[0]),
             _ => await ValuesAsync(command.Arguments.FirstOrDefault(argument => argument.Switches.Contains(words[last - 1])), names).ConfigureAwait(false),
         };
-        return proposals.Where(proposal => proposal.StartsWith(words[last], StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
+        return candidates.Where(proposal => proposal.StartsWith(words[last], StringComparison.Ordinal)).Order(StringComparer.Ordinal).ToList();
     }
 
-    private static async Task<IReadOnlyList<string>> ValuesAsync(ArgumentHelp? argument, Names names) =>
+    private static async Task<IReadOnlyList<string>> ValuesAsync(ArgumentHelp? argument, NameProvider names) =>
         argument is null ? [] : argument.Values.Count > 0 ? argument.Values : await names(argument.Name).ConfigureAwait(false);
 
-    /// <summary>The line with its last word grown as far as all proposals agree, and a blank behind the only one.</summary>
-    public static string Apply(string line, IReadOnlyList<string> proposals)
+    /// <summary>Extends the last word to the common prefix of all completions, and appends a space if there is only one.</summary>
+    public static string Apply(string line, IReadOnlyList<string> candidates)
     {
-        if (proposals.Count == 0)
+        if (candidates.Count == 0)
             return line;
-        var common = proposals[0];
-        foreach (var proposal in proposals)
+        var common = candidates[0];
+        foreach (var proposal in candidates)
         {
             while (!proposal.StartsWith(common, StringComparison.Ordinal))
                 common = common[..^1];
         }
         var start = line.LastIndexOf(' ') + 1;
-        return line[..start] + common + (proposals.Count == 1 ? " " : "");
+        return line[..start] + common + (candidates.Count == 1 ? " " : "");
     }
 }

@@ -1,17 +1,16 @@
 namespace HaActors.Pbm;
 
-/// <summary>What pbm ends with.</summary>
+/// <summary>Exit statuses of pbm.</summary>
 public static class ExitStatus
 {
-    /// <summary>The command did what was asked.</summary>
     public const int Success = 0;
 
-    /// <summary>The command failed; standard error says why.</summary>
+    /// <summary>The command failed. Standard error has the reason.</summary>
     public const int Failed = 1;
 
-    /// <summary>The command line was wrong, here or to the node; standard error says what would be right.</summary>
+    /// <summary>The client or the node rejected the command line. Standard error shows the correct usage.</summary>
     public const int Usage = 2;
 
-    /// <summary>The node can't be reached or does not answer.</summary>
+    /// <summary>The node is unreachable or does not reply.</summary>
     public const int Unreachable = 3;
 }

@@ -2,7 +2,7 @@ using HaActors.PbmProtocol;
 
 namespace HaActors.Pbm;
 
-/// <summary>What a node offers, as text.</summary>
+/// <summary>Prints help for a node's commands.</summary>
 internal static class HelpText
 {
     /// <param name="about">Nothing, a palette, or a palette and one of its commands.</param>

@@ -3,8 +3,8 @@ using HaActors.PbmProtocol;
 
 namespace HaActors.Pbm;
 
-/// <summary>Reads lines from a terminal with completion: Tab grows a word or lists what it may become.</summary>
-internal sealed class LineEditor(string prompt, IReadOnlyList<PaletteHelp> palettes, Completion.Names names) : TextReader
+/// <summary>Reads lines from a terminal. Tab completes a word or lists its completions.</summary>
+internal sealed class LineEditor(string prompt, IReadOnlyList<PaletteHelp> palettes, Completion.NameProvider names) : TextReader
 {
     private const char EndOfInput = '\u0004';
 

@@ -4,23 +4,23 @@ using System.Net.Sockets;
 
 namespace HaActors.Pbm;
 
-/// <summary>Where a node's listener is.</summary>
+/// <summary>The address of a node's pbm listener.</summary>
 /// <param name="Text">As the user wrote it, for messages.</param>
-/// <param name="Places">Tried in turn.</param>
+/// <param name="Places">Tried in order.</param>
 internal sealed record NodeAddress(string Text, params EndPoint[] Places)
 {
-    /// <summary>Where a node of this machine makes its socket file unless it is told otherwise (ha.admin.pbm.socket).</summary>
+    /// <summary>The default of ha.admin.pbm.socket.</summary>
     public const string DefaultFile = "/run/haactors/pbm.sock";
 
     private static readonly EndPoint DefaultPort = new DnsEndPoint("127.0.0.1", 9110);
 
-    /// <summary>The node of this machine: by its socket file if there is one, else, and where that does not let us in, at the default port.</summary>
+    /// <summary>The local node: its socket file if that exists, with the default port as the fallback.</summary>
     public static NodeAddress Default { get; } = File.Exists(DefaultFile)
         ? new(DefaultFile, new UnixDomainSocketEndPoint(DefaultFile), DefaultPort)
         : new("127.0.0.1:9110", DefaultPort);
 
-    /// <summary>Whether a word is meant as one: the name of a palette has neither a colon nor a slash.</summary>
-    public static bool IsMeant(string word) => word.Contains(':') || word.Contains('/');
+    /// <summary>Palette names contain neither a colon nor a slash.</summary>
+    public static bool LooksLikeAddress(string word) => word.Contains(':') || word.Contains('/');
 
     /// <summary>HOST:PORT, with brackets around an IPv6 address, or the path of a socket file.</summary>
     public static bool TryParse(string text, out NodeAddress address)
@@ -35,7 +35,7 @@ internal sealed record NodeAddress(string Text, params EndPoint[] Places)
             }
             catch (ArgumentException)
             {
-                // Longer than a socket's path may be.
+                // The path is too long for a Unix socket.
                 return false;
             }
         }

@@ -2,22 +2,22 @@ using System.Text.Json;
 
 namespace HaActors.Pbm;
 
-/// <summary>What a node shows, as rows of texts by the names of their columns.</summary>
+/// <summary>Reads a node's tables as rows of strings, keyed by column name.</summary>
 internal sealed class NodeTables(NodeAddress node)
 {
-    /// <param name="palette">One with a command <c>show</c>.</param>
-    /// <exception cref="NodeUnreachableException">It gives no table.</exception>
+    /// <param name="palette">A palette that has a <c>show</c> command.</param>
+    /// <exception cref="NodeUnreachableException">The node returned no table.</exception>
     public async Task<IReadOnlyList<IReadOnlyDictionary<string, string>>> ReadAsync(string palette)
     {
-        var (status, output, error) = await OrderAsync(palette, "show", "-o", "json").ConfigureAwait(false);
+        var (status, output, error) = await RunCommandAsync(palette, "show", "-o", "json").ConfigureAwait(false);
         if (status != ExitStatus.Success)
             throw new NodeUnreachableException(error);
         using var json = JsonDocument.Parse(output);
         return [.. json.RootElement.EnumerateArray().Select(row => row.EnumerateObject().ToDictionary(cell => cell.Name, cell => cell.Value.ToString()))];
     }
 
-    /// <summary>Runs a command and keeps what it prints.</summary>
-    public async Task<(int Status, string Output, string Error)> OrderAsync(params string[] words)
+    /// <summary>Runs a command and captures its output.</summary>
+    public async Task<(int Status, string Output, string Error)> RunCommandAsync(params string[] words)
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
@@ -25,8 +25,8 @@ internal sealed class NodeTables(NodeAddress node)
         return (status, output.ToString().Trim(), error.ToString().Trim());
     }
 
-    /// <summary>Names that exist now for an argument of a command.</summary>
-    /// <param name="argument">vip, node, backend or server; of others it knows none.</param>
+    /// <summary>Lists the existing names for a command argument.</summary>
+    /// <param name="argument">vip, node, backend or server. Returns none for unknown arguments.</param>
     public async Task<IReadOnlyList<string>> NamesAsync(string argument)
     {
         var (palette, column) = argument switch

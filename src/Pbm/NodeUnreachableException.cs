@@ -1,4 +1,4 @@
 namespace HaActors.Pbm;
 
-/// <summary>There is no answer from the node; the message is a sentence for the user.</summary>
+/// <summary>The node did not reply. The message is for the user.</summary>
 internal sealed class NodeUnreachableException(string message) : Exception(message);

@@ -3,7 +3,7 @@ using HaActors.Pbm.Top;
 
 namespace HaActors.Pbm;
 
-/// <summary>The program: one command and out, or a prompt when no command is given.</summary>
+/// <summary>The pbm program: runs one command, or opens a prompt if none is given.</summary>
 public static class PbmClient
 {
     private const string Help = """
@@ -25,13 +25,13 @@ public static class PbmClient
 
         """;
 
-    private const string Completes = "--complete";
+    private const string CompleteOption = "--complete";
 
     /// <param name="input">Lines for the prompt.</param>
     /// <returns>A value of ExitStatus.</returns>
     public static Task<int> RunAsync(IReadOnlyList<string> args, TextReader input, TextWriter output, TextWriter error) => RunAsync(args, input, output, error, null);
 
-    /// <param name="screen">That the output is; null: it is none.</param>
+    /// <param name="screen">The terminal, or null if the output is redirected.</param>
     internal static async Task<int> RunAsync(IReadOnlyList<string> args, TextReader input, TextWriter output, TextWriter error, Screen? screen)
     {
         if (args.Count > 0 && args[0] is "--help" or "-h")
@@ -40,11 +40,11 @@ public static class PbmClient
             return ExitStatus.Success;
         }
 
-        if (args is [Completes, var line])
+        if (args is [CompleteOption, var line])
             return await CompleteAsync(line, output).ConfigureAwait(false);
 
         var node = NodeAddress.Default;
-        var hasNode = args.Count > 0 && NodeAddress.IsMeant(args[0]);
+        var hasNode = args.Count > 0 && NodeAddress.LooksLikeAddress(args[0]);
         if (hasNode && !NodeAddress.TryParse(args[0], out node))
         {
             await error.WriteLineAsync($"'{args[0]}' is neither HOST:PORT with a port 1-65535 nor the path of a socket file").ConfigureAwait(false);
@@ -76,12 +76,12 @@ public static class PbmClient
         }
     }
 
-    /// <param name="line">As it was typed so far, with the name of the program.</param>
+    /// <param name="line">The line typed so far, including the program name.</param>
     private static async Task<int> CompleteAsync(string line, TextWriter output)
     {
         var rest = line[Math.Min(line.Length, line.IndexOf(' ') + 1)..].TrimStart();
         var node = NodeAddress.Default;
-        if (Prompt.Split(rest) is [var first, ..] && NodeAddress.IsMeant(first) && rest.Length > first.Length && NodeAddress.TryParse(first, out node))
+        if (Prompt.Split(rest) is [var first, ..] && NodeAddress.LooksLikeAddress(first) && rest.Length > first.Length && NodeAddress.TryParse(first, out node))
             rest = rest[first.Length..].TrimStart();
         try
         {
@@ -92,7 +92,7 @@ public static class PbmClient
         }
         catch (NodeUnreachableException)
         {
-            // Whoever presses Tab has not asked for an error.
+            // Tab completion must not print errors.
             return ExitStatus.Unreachable;
         }
     }

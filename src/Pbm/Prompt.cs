@@ -6,7 +6,7 @@ namespace HaActors.Pbm;
 internal sealed class Prompt(NodeAddress node, Session session, TextReader input, TextWriter output)
 {
     /// <returns>The ExitStatus of the last command.</returns>
-    /// <exception cref="NodeUnreachableException">The node does not answer at the start.</exception>
+    /// <exception cref="NodeUnreachableException">The node does not reply at startup.</exception>
     public async Task<int> RunAsync()
     {
         var palettes = await session.GetPalettesAsync().ConfigureAwait(false);
@@ -28,34 +28,34 @@ internal sealed class Prompt(NodeAddress node, Session session, TextReader input
         }
     }
 
-    /// <summary>Words between blanks; double quotes hold blanks together.</summary>
+    /// <summary>Splits at whitespace, except inside double quotes.</summary>
     internal static IReadOnlyList<string> Split(string line)
     {
         var words = new List<string>();
         var word = new StringBuilder();
         var quoted = false;
-        var begun = false;
+        var inWord = false;
         foreach (var c in line)
         {
             if (c == '"')
             {
-                (quoted, begun) = (!quoted, true);
+                (quoted, inWord) = (!quoted, true);
             }
             else if (!quoted && char.IsWhiteSpace(c))
             {
-                if (begun)
+                if (inWord)
                     words.Add(word.ToString());
                 word.Clear();
-                begun = false;
+                inWord = false;
             }
             else
             {
                 word.Append(c);
-                begun = true;
+                inWord = true;
             }
         }
 
-        if (begun)
+        if (inWord)
             words.Add(word.ToString());
         return words;
     }

@@ -4,15 +4,15 @@ using HaActors.PbmProtocol;
 
 namespace HaActors.Pbm;
 
-/// <summary>Runs commands on one node, over a connection for each, and prints what they answer.</summary>
-/// <param name="screen">That <paramref name="output"/> is; null: it is none.</param>
+/// <summary>Runs commands on one node, each over its own connection, and prints the replies.</summary>
+/// <param name="screen">The terminal of <paramref name="output"/>, or null if it is redirected.</param>
 internal sealed class Session(NodeAddress node, TextWriter output, TextWriter error, Screen? screen = null)
 {
-    /// <summary>Chosen: a node on the same site answers a connect within milliseconds, also through one lost packet (RFC 6298: 1 s).</summary>
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(5);
+    /// <summary>A node on the same site accepts within milliseconds. This also covers a lost packet (RFC 6298: 1 s).</summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>For the first piece of an answer; a command that streams may then be silent for as long as it likes.</summary>
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
+    /// <summary>Applies to the first reply message only. A streaming command may then pause indefinitely.</summary>
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(30);
 
     /// <returns>A value of ExitStatus.</returns>
     public async Task<int> RunAsync(IReadOnlyList<string> words)
@@ -30,15 +30,15 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
         }
     }
 
-    /// <exception cref="NodeUnreachableException">No answer.</exception>
+    /// <exception cref="NodeUnreachableException">The node does not reply.</exception>
     public async Task<IReadOnlyList<PaletteHelp>> GetPalettesAsync()
     {
         using var stream = await ConnectAsync().ConfigureAwait(false);
         await SendAsync(stream, new GetPalettes()).ConfigureAwait(false);
-        return await ReadAsync(stream, AnswerLimit).ConfigureAwait(false) switch
+        return await ReadAsync(stream, ReplyTimeout).ConfigureAwait(false) switch
         {
             Palettes palettes => palettes.Items,
-            Answer answer => throw new NodeUnreachableException($"{node}: {answer.Text}"),
+            Answer reply => throw new NodeUnreachableException($"{node}: {reply.Text}"),
             _ => throw new NodeUnreachableException($"{node} answers something else than palettes"),
         };
     }
@@ -59,9 +59,9 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
         }
 
         var arguments = words.Skip(2).ToList();
-        if (FindFault(arguments) is { } fault)
+        if (ValidateArguments(arguments) is { } message)
         {
-            await error.WriteLineAsync(fault).ConfigureAwait(false);
+            await error.WriteLineAsync(message).ConfigureAwait(false);
             return ExitStatus.Usage;
         }
 
@@ -73,27 +73,27 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
     private async Task<int> PrintAsync(FrameStream stream)
     {
         var status = ExitStatus.Success;
-        var limit = AnswerLimit;
+        var timeout = ReplyTimeout;
         while (true)
         {
-            if (await ReadAsync(stream, limit).ConfigureAwait(false) is not Answer answer)
+            if (await ReadAsync(stream, timeout).ConfigureAwait(false) is not Answer reply)
                 throw new NodeUnreachableException($"{node} closed the connection before the command was done");
-            limit = Timeout.InfiniteTimeSpan;
-            if (answer.Text.Length > 0)
+            timeout = Timeout.InfiniteTimeSpan;
+            if (reply.Text.Length > 0)
             {
-                await (answer.Kind == AnswerKind.Output ? output.WriteLineAsync(screen?.Show(answer.Text) ?? answer.Text) : error.WriteLineAsync(answer.Text))
+                await (reply.Kind == AnswerKind.Output ? output.WriteLineAsync(screen?.Show(reply.Text) ?? reply.Text) : error.WriteLineAsync(reply.Text))
                     .ConfigureAwait(false);
             }
 
-            if (answer.Kind != AnswerKind.Output)
-                status = answer.Kind == AnswerKind.Usage ? ExitStatus.Usage : ExitStatus.Failed;
-            if (answer.Final)
+            if (reply.Kind != AnswerKind.Output)
+                status = reply.Kind == AnswerKind.Usage ? ExitStatus.Usage : ExitStatus.Failed;
+            if (reply.Final)
                 return status;
         }
     }
 
     /// <summary>Every switch takes one value.</summary>
-    private static string? FindFault(List<string> arguments)
+    private static string? ValidateArguments(List<string> arguments)
     {
         for (var i = 0; i < arguments.Count; i += 2)
         {
@@ -106,26 +106,26 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
         return null;
     }
 
-    /// <summary>By the first place that lets us in; the last one's reason counts.</summary>
+    /// <summary>Connects to the first endpoint that accepts. Reports the last error if none does.</summary>
     private async Task<FrameStream> ConnectAsync()
     {
         var reason = "";
-        foreach (var place in node.Places)
+        foreach (var endpoint in node.Places)
         {
-            var socket = place is UnixDomainSocketEndPoint
+            var socket = endpoint is UnixDomainSocketEndPoint
                 ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
                 : new Socket(SocketType.Stream, ProtocolType.Tcp);
-            using var limit = new CancellationTokenSource(ConnectLimit);
+            using var timeout = new CancellationTokenSource(ConnectTimeout);
             try
             {
-                await socket.ConnectAsync(place, limit.Token).ConfigureAwait(false);
+                await socket.ConnectAsync(endpoint, timeout.Token).ConfigureAwait(false);
                 return new FrameStream(socket);
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
                 socket.Dispose();
-                reason = e is not SocketException ? $"no answer within {ConnectLimit.TotalSeconds} s"
-                    : place is UnixDomainSocketEndPoint && !File.Exists($"{place}") ? "there is no such file"
+                reason = e is not SocketException ? $"no answer within {ConnectTimeout.TotalSeconds} s"
+                    : endpoint is UnixDomainSocketEndPoint && !File.Exists($"{endpoint}") ? "there is no such file"
                     : e.Message;
             }
         }
@@ -147,10 +147,10 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
 
     private async Task<WireMessage?> ReadAsync(FrameStream stream, TimeSpan time)
     {
-        using var limit = new CancellationTokenSource(time);
+        using var timeout = new CancellationTokenSource(time);
         try
         {
-            return await stream.ReadAsync(FrameStream.AnswerLimit, limit.Token).ConfigureAwait(false);
+            return await stream.ReadAsync(FrameStream.MaxResponseBytes, timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

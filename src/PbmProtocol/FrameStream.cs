@@ -4,14 +4,14 @@ using System.Text.Json;
 
 namespace HaActors.PbmProtocol;
 
-/// <summary>Frames on a connection: a length of four bytes, big-endian, then as many bytes of JSON in UTF-8.</summary>
+/// <summary>Reads and writes frames: a 4-byte big-endian length, then that many bytes of UTF-8 JSON.</summary>
 public sealed class FrameStream(Stream stream) : IDisposable
 {
-    /// <summary>Bytes of a request. Chosen: a command line on Linux is far shorter than this (MAX_ARG_STRLEN, 128 KiB).</summary>
-    public const int RequestLimit = 128 * 1024;
+    /// <summary>Command lines are far shorter than this. It matches Linux's MAX_ARG_STRLEN, 128 KiB.</summary>
+    public const int MaxRequestBytes = 128 * 1024;
 
-    /// <summary>Bytes of an answer. Chosen: a table of 10000 servers has about 1 MiB.</summary>
-    public const int AnswerLimit = 16 * 1024 * 1024;
+    /// <summary>A table of 10000 servers is about 1 MiB.</summary>
+    public const int MaxResponseBytes = 16 * 1024 * 1024;
 
     private const int HeaderLength = 4;
 
@@ -24,14 +24,14 @@ public sealed class FrameStream(Stream stream) : IDisposable
     /// <summary>Null when the other side has closed.</summary>
     /// <exception cref="IOException">The connection broke inside a frame.</exception>
     /// <exception cref="InvalidDataException">The frame is too long or not a message.</exception>
-    public async Task<WireMessage?> ReadAsync(int limit, CancellationToken cancel)
+    public async Task<WireMessage?> ReadAsync(int maxBytes, CancellationToken cancel)
     {
         var header = new byte[HeaderLength];
         if (await _stream.ReadAtLeastAsync(header, HeaderLength, throwOnEndOfStream: false, cancel).ConfigureAwait(false) < HeaderLength)
             return null;
         var length = BinaryPrimitives.ReadUInt32BigEndian(header);
-        if (length > limit)
-            throw new InvalidDataException($"a frame of {length} bytes is longer than {limit}");
+        if (length > maxBytes)
+            throw new InvalidDataException($"a frame of {length} bytes is longer than {maxBytes}");
         var body = new byte[length];
         await _stream.ReadExactlyAsync(body, cancel).ConfigureAwait(false);
         try

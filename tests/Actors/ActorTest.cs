@@ -10,14 +10,14 @@ using HaActors.Tests.Fakes;
 namespace HaActors.Actors.Tests;
 
 /// <summary>
-/// An actor system that checks that every message can be serialized, fakes beneath, and a parent that shows what the actor under
-/// test tells it. Stand-in for Akka.TestKit, which is not to be had everywhere.
+/// Provides an actor system that verifies that every message is serializable, fake services, and a parent actor that records the messages
+/// from the actor under test. Stands in for Akka.TestKit, which is not available everywhere.
 /// </summary>
 public abstract class ActorTest : IAsyncLifetime
 {
-    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    protected static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(15);
 
-    private readonly BlockingCollection<object> _heard = [];
+    private readonly BlockingCollection<object> _received = [];
     private readonly CheckScheduler _checks = new();
 
     protected ActorTest()
@@ -35,7 +35,7 @@ public abstract class ActorTest : IAsyncLifetime
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             }
             """));
-        Services = new NodeServices(Lan.Join("h1"), DataPlane, Handover, Probes, _checks, Names, new PlanMemory(), TimeProvider.System);
+        Services = new NodeServices(Lan.Join("h1"), DataPlane, Handover, Probes, _checks, Names, new RetainedClusterState(), TimeProvider.System);
     }
 
     protected ActorSystem System { get; }
@@ -48,7 +48,7 @@ public abstract class ActorTest : IAsyncLifetime
 
     protected FakeProbes Probes { get; } = new();
 
-    protected FakeNames Names { get; } = new();
+    protected FakeHostNames Names { get; } = new();
 
     protected NodeServices Services { get; }
 
@@ -59,7 +59,7 @@ public abstract class ActorTest : IAsyncLifetime
         ReportInterval = TimeSpan.FromMilliseconds(100),
         FallbackAfter = TimeSpan.FromMilliseconds(100),
         CountersInterval = TimeSpan.FromMilliseconds(50),
-        SeatCountInterval = TimeSpan.FromMilliseconds(50),
+        SpreadCountInterval = TimeSpan.FromMilliseconds(50),
     };
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -71,39 +71,41 @@ public abstract class ActorTest : IAsyncLifetime
         Services.Notify.Dispose();
     }
 
-    /// <summary>Starts the actor under a parent that keeps what it hears; tells to the result reach the actor, with the parent as sender.</summary>
-    protected IActorRef Start(Props child) => System.ActorOf(Props.Create(() => new Parent(child, _heard)));
+    /// <summary>
+    /// Starts the actor under a recording parent. Messages sent to the returned reference reach the actor with the parent as sender.
+    /// </summary>
+    protected IActorRef Start(Props child) => System.ActorOf(Props.Create(() => new Parent(child, _received)));
 
-    /// <summary>Waits for the next message of a kind; others in between are dropped.</summary>
+    /// <summary>Waits for the next matching message and discards the others.</summary>
     protected T Expect<T>(Func<T, bool>? condition = null)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(TestTimeout);
         while (true)
         {
-            if (_heard.Take(limit.Token) is T message && (condition is null || condition(message)))
+            if (_received.Take(limit.Token) is T message && (condition is null || condition(message)))
                 return message;
         }
     }
 
     protected static async Task UntilAsync(Func<bool> condition)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(TestTimeout);
         while (!condition())
             await Task.Delay(10, limit.Token);
     }
 
-    /// <summary>A picture in which h1 to hN are members, have reported and own what the plan says.</summary>
-    protected static ClusterPicture Picture(int nodes, Plan plan, int leader = 1) => Pictures.Of(nodes, plan, leader);
+    /// <summary>A snapshot in which h1 to hN are members, have reported and own the VIPs that the plan assigns to them.</summary>
+    protected static ClusterSnapshot CreateSnapshot(int nodes, Plan plan, int leader = 1) => Snapshots.Of(nodes, plan, leader);
 
     private sealed class Parent : ReceiveActor
     {
-        public Parent(Props child, BlockingCollection<object> heard)
+        public Parent(Props child, BlockingCollection<object> received)
         {
             var actor = Context.ActorOf(child, "child");
             ReceiveAny(message =>
             {
                 if (actor.Equals(Sender))
-                    heard.Add(message);
+                    received.Add(message);
                 else
                     actor.Tell(message);
             });

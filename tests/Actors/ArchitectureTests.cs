@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Actors.Tests;
 
-/// <summary>Keeps the import rules of the design by reading the sources; comments and strings do not count.</summary>
+/// <summary>Enforces the design's dependency rules by scanning the sources. Comments and strings are ignored.</summary>
 public sealed partial class ArchitectureTests
 {
     private static readonly string Source = Path.GetFullPath(Path.Combine(SourceFolder(), "../../src"));
@@ -11,13 +11,13 @@ public sealed partial class ArchitectureTests
     [Theory]
     [InlineData("Net/Wire")]
     [InlineData("Net/Redundancy")]
-    public void Wire_and_redundancy_rules_use_no_input_output_and_no_clock(string folder) => AssertNone(
-        // The thread that runs the machines and the contract that it serves are the two that may.
+    public void Wire_and_redundancy_logic_uses_no_IO_and_no_clock(string folder) => AssertNone(
+        // Only the thread that runs the state machines and its interface are exempt.
         Files(folder).Where(file => !file.Contains("/Runtime/") && !file.EndsWith("IRedundancyEngine.cs")),
         """\b(Socket|FileStream|File|Console|Thread|Task|PeriodicTimer|Threading\.Timer|Stopwatch|DateTime|DateTimeOffset|TimeProvider|Environment\.TickCount\w*)\b""");
 
     [Fact]
-    public void Only_native_holds_native_calls() => AssertNone(
+    public void Only_the_Native_folder_contains_native_calls() => AssertNone(
         Files("").Where(file => !file.Contains("/Net/Native/")), """\b(DllImport|LibraryImport)\b""");
 
     [Fact]
@@ -33,21 +33,21 @@ public sealed partial class ArchitectureTests
     [InlineData("waits", """\bThread\.Sleep\b|\bTask\.Delay\b|\.Result\b(?!\.)|\.Wait\(|\.GetAwaiter\(\)""")]
     [InlineData("asks", """\.Ask(<|\()""")]
     [InlineData("timers of the system scheduler", """\bSystem\.Scheduler\b""")]
-    public void Actors_use_no(string what, string pattern)
+    public void Actors_do_not_use_forbidden_apis(string what, string pattern)
     {
         Assert.NotEmpty(what);
         AssertNone(Files("Actors"), pattern);
     }
 
     [Fact]
-    public void Net_knows_no_actors_no_configuration_format_and_no_logging_framework() => AssertNone(
+    public void Net_does_not_reference_actors_hocon_or_a_logging_framework() => AssertNone(
         Files("Net"), """\b(Akka|Hocon|Petabridge|Microsoft\.Extensions\.Logging)\b""");
 
     [Fact]
     public void Nothing_uses_the_internals_of_Akka() => AssertNone(Files(""), """\bAkka(\.\w+)*\.Internal\b|\bActorSystemImpl\b""");
 
     [Fact]
-    public void Host_makes_no_placements() => AssertNone(Files("Host"), """\bPlacementPlanner\b|\bIRedundancyEngine\s*\.\s*(Open|SetPriority)\b""");
+    public void Host_does_not_make_placement_decisions() => AssertNone(Files("Host"), """\bPlacementPlanner\b|\bIRedundancyEngine\s*\.\s*(Open|SetPriority)\b""");
 
     [Fact]
     public void Every_public_type_has_a_summary()

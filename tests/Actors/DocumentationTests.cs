@@ -3,24 +3,24 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Actors.Tests;
 
-/// <summary>Keeps the pages for operators true: what they quote and what they link to is there.</summary>
+/// <summary>Verifies that the log lines quoted in the operator docs, and the targets of their links, exist.</summary>
 public sealed partial class DocumentationTests
 {
     private static readonly string Root = Path.GetFullPath(Path.Combine(TestFolder(), "../.."));
 
     private static readonly string[] Pages = Directory.GetFiles(Path.Combine(Root, "docs"), "*.md");
 
-    /// <summary>An operator searches the page for what the journal says, so it has to say the same.</summary>
+    /// <summary>Operators search the page for journal lines, so the texts must match.</summary>
     [Fact]
-    public void Log_lines_that_troubleshooting_explains_stand_in_the_source()
+    public void Log_lines_quoted_in_troubleshooting_exist_in_the_source()
     {
         var source = string.Concat(new[] { "src", "embedded" }
             .SelectMany(folder => Directory.GetFiles(Path.Combine(Root, folder), "*.cs", SearchOption.AllDirectories))
-            .Select(file => BrokenText().Replace(File.ReadAllText(file), "")));
+            .Select(file => LiteralContinuation().Replace(File.ReadAllText(file), "")));
         var quoted = from row in Section("troubleshooting.md", "When the log says").Split('\n')
                      where row.StartsWith("| `", StringComparison.Ordinal)
                      from Match code in Code().Matches(row.Split(" | ")[0])
-                     from part in Varying().Split(code.Groups[1].Value)
+                     from part in Placeholder().Split(code.Groups[1].Value)
                      select part.Trim();
         var missing = quoted.Where(part => !source.Contains(part, StringComparison.Ordinal)).ToList();
 
@@ -42,9 +42,9 @@ public sealed partial class DocumentationTests
         Assert.Empty(broken);
     }
 
-    /// <summary>Each stands behind the name of its file.</summary>
+    /// <summary>Each method is listed after the name of its file.</summary>
     [Fact]
-    public void Methods_on_the_map_of_the_code_are_in_its_files()
+    public void Methods_listed_in_the_code_map_exist_in_their_files()
     {
         var files = Directory.GetFiles(Path.Combine(Root, "src"), "*.cs", SearchOption.AllDirectories).ToLookup(Path.GetFileName);
         var rows = File.ReadAllText(Path.Combine(Root, "CONTRIBUTING.md")).Split("\n## ")
@@ -72,19 +72,19 @@ public sealed partial class DocumentationTests
     private static string Section(string page, string heading) =>
         File.ReadAllText(Path.Combine(Root, "docs", page)).Split("\n## ").Single(section => section.StartsWith(heading, StringComparison.Ordinal));
 
-    /// <summary>As they stand in links: small letters, blanks as hyphens, no other signs.</summary>
+    /// <summary>Headings as link anchors: lower case, hyphens for spaces, no other punctuation.</summary>
     private static IEnumerable<string> Headings(string page) =>
         from line in File.ReadLines(page)
         where line.StartsWith('#')
-        select Signs().Replace(line.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-');
+        select Punctuation().Replace(line.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-');
 
     private static string TestFolder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
 
-    /// <summary>Where a text of the source goes on in its next line.</summary>
+    /// <summary>Matches the point where a string literal continues on the next line.</summary>
     [GeneratedRegex("""
         "\s*\+\s*\$?"
         """)]
-    private static partial Regex BrokenText();
+    private static partial Regex LiteralContinuation();
 
     [GeneratedRegex("^[A-Z][A-Za-z0-9]+$")]
     private static partial Regex Identifier();
@@ -92,13 +92,13 @@ public sealed partial class DocumentationTests
     [GeneratedRegex("`([^`]+)`")]
     private static partial Regex Code();
 
-    /// <summary>Words in capitals stand for what varies; what is put in may end with a sign.</summary>
+    /// <summary>Upper-case words are placeholders. A substituted value may end with punctuation.</summary>
     [GeneratedRegex(@"[:;()]|\b[A-Z]+(?:_[A-Z]+)*\b")]
-    private static partial Regex Varying();
+    private static partial Regex Placeholder();
 
     [GeneratedRegex(@"\]\((?!https?:)([^)#]*)#?([^)]*)\)")]
     private static partial Regex Link();
 
     [GeneratedRegex(@"[^\w\- ]")]
-    private static partial Regex Signs();
+    private static partial Regex Punctuation();
 }

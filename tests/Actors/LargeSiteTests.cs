@@ -11,11 +11,11 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests;
 
-/// <summary>What a node does costs by what changes, not by what there is.</summary>
+/// <summary>Verifies that a node's work scales with the number of changes, not with the size of the site.</summary>
 public sealed class LargeSiteTests : ActorTest
 {
     [Fact]
-    public async Task First_good_verdicts_on_a_large_backend_make_few_pools()
+    public async Task Initial_check_results_of_a_large_backend_are_batched_into_few_updates()
     {
         var backend = Samples.Backend with { Servers = [.. Enumerable.Range(0, 50).Select(i => new ServerSettings($"s{i}", "10.0.0.5", 80 + i, 100, false))] };
         var actor = Start(BackendActor.Props(backend, Samples.Settings("h1", []).Node, Services.Traffic));
@@ -30,57 +30,57 @@ public sealed class LargeSiteTests : ActorTest
 
         while (Expect<HealthMessages.BackendChanged>().Servers.Any(server => server.State != HealthState.Up))
             updates++;
-        // One for each wait, however slow the machine is, and the last.
+        // One update per batching interval, however slow the machine is, plus the final one.
         Assert.InRange(updates, 1, 2 + (int)(TimeProvider.System.GetElapsedTime(start).TotalMilliseconds / 250));
     }
 
     [Fact]
-    public void Only_what_the_settings_use_wakes_a_node_between_its_reports()
+    public void Timers_of_unused_features_run_at_the_report_interval()
     {
         var (timings, plain) = (new NodeTimings(), Samples.Settings("h1", []));
         var limit = new LimitSettings("crowd", new LimitKey(StickKey.Source), LimitCount.Connections, 1, TimeSpan.FromSeconds(10), new LimitAction.Ban(TimeSpan.FromHours(1)));
         var stick = new BalanceSettings { Stick = new StickSettings(StickKey.Source, "", 10, TimeSpan.FromHours(1)) };
 
-        Assert.Equal(timings with { StickInterval = timings.ReportInterval, LimitInterval = timings.ReportInterval }, timings.Sparing(plain));
-        Assert.Equal(timings, timings.Sparing(plain with { Frontends = [Samples.Frontend with { Limits = [limit] }], Backends = [Samples.Backend with { Balancing = stick }] }));
+        Assert.Equal(timings with { StickInterval = timings.ReportInterval, LimitInterval = timings.ReportInterval }, timings.WithIdleIntervals(plain));
+        Assert.Equal(timings, timings.WithIdleIntervals(plain with { Frontends = [Samples.Frontend with { Limits = [limit] }], Backends = [Samples.Backend with { Balancing = stick }] }));
     }
 
     [Fact]
     public void Kept_connections_of_vips_that_moved_one_after_the_other_are_counted_together()
     {
         var moves = Enumerable.Range(0, 250).Select(i => TimeSpan.FromMilliseconds(10_000 + (2 * i)));
-        Assert.Equal([10.5, 11], moves.Select(now => (now + MovePerformer.UntilCount(now, TimeSpan.FromSeconds(0.5))).TotalSeconds).Distinct());
+        Assert.Equal([10.5, 11], moves.Select(now => (now + HandoverExecutor.DelayUntilCount(now, TimeSpan.FromSeconds(0.5))).TotalSeconds).Distinct());
     }
 
     [Fact]
-    public void Reports_of_traffic_leave_out_servers_that_have_carried_nothing()
+    public void Traffic_reports_omit_servers_without_traffic()
     {
-        var gossip = Start(TrafficTotalsActor.Props(Replication, new SessionBook(), 1, Timings.ReportInterval));
+        var gossip = Start(TrafficTotalsActor.Props(Replication, new ClusterTrafficTotals(), 1, Timings.ReportInterval));
 
         gossip.Tell(new TrafficMessages.BackendTraffic("app", [new("s1", 0, 0), new("s2", 0, 5)]));
 
-        var told = Expect<TrafficMessages.ClusterTraffic>(traffic => traffic.Reports.Any(report => report.Backend == "app"));
-        Assert.Equal(["s2"], told.Reports.Single(report => report.Backend == "app").Servers.Select(entry => entry.Server));
+        var published = Expect<TrafficMessages.ClusterTraffic>(traffic => traffic.Reports.Any(report => report.Backend == "app"));
+        Assert.Equal(["s2"], published.Reports.Single(report => report.Backend == "app").Servers.Select(entry => entry.Server));
     }
 
     [Fact]
-    public void Word_of_a_backend_is_made_anew_only_for_another_reading()
+    public void Backend_traffic_message_is_reused_while_the_counters_are_unchanged()
     {
         var handler = Start(ConnectionHandlerActor.Props(Samples.Backend, Services.DataPlane, Services.Time));
         ImmutableArray<ServerCounters> unused = [new ServerCounters("app", "s1", 0, 0, 0, 0, 0)];
-        TrafficMessages.BackendTraffic WordOn(ImmutableArray<ServerCounters> servers)
+        TrafficMessages.BackendTraffic TrafficFor(ImmutableArray<ServerCounters> servers)
         {
             handler.Tell(new TrafficMessages.CountersRead(servers, 0));
             return Expect<TrafficMessages.BackendTraffic>();
         }
 
-        Assert.Same(WordOn(unused), WordOn(unused));
-        Assert.Equal(7, WordOn([new ServerCounters("app", "s1", 0, 7, 0, 0, 0)]).Servers[0].Total);
+        Assert.Same(TrafficFor(unused), TrafficFor(unused));
+        Assert.Equal(7, TrafficFor([new ServerCounters("app", "s1", 0, 7, 0, 0, 0)]).Servers[0].Total);
     }
 
-    /// <summary>A search of all reports for each server would take minutes.</summary>
+    /// <summary>Searching all reports for each server would take minutes.</summary>
     [Fact]
-    public async Task Table_of_a_hundred_thousand_servers_comes_to_an_end()
+    public async Task Table_of_100000_servers_is_built_within_the_timeout()
     {
         var names = Enumerable.Range(0, 100_000).Select(i => $"s{i}").ToList();
         var good = new ProbeResult(ProbeCode.L4OK, "", TimeSpan.Zero);
@@ -91,7 +91,7 @@ public sealed class LargeSiteTests : ActorTest
             Samples.Settings("h1", []),
             new Dictionary<string, HealthMessages.BackendChanged> { ["app"] = backend },
             ImmutableDictionary<string, TrafficMessages.BackendTraffic>.Empty,
-            TrafficMessages.ClusterTraffic.None with { Reports = [report, report with { Node = "h3" }] })).WaitAsync(2 * Patience);
+            TrafficMessages.ClusterTraffic.None with { Reports = [report, report with { Node = "h3" }] })).WaitAsync(2 * TestTimeout);
 
         Assert.Equal(2 * names.Count, table.Rows.Sum(row => row.Sessions));
     }

@@ -5,11 +5,11 @@ namespace HaActors.Actors.Tests;
 public sealed class NodeQueryTests
 {
     [Fact]
-    public void Every_question_to_the_guardian_says_who_answers_it()
+    public void Every_node_query_implements_exactly_one_routing_interface()
     {
-        var questions = typeof(INodeQuery).Assembly.GetTypes().Where(type => !type.IsInterface && type.IsAssignableTo(typeof(INodeQuery))).ToList();
+        var queries = typeof(INodeQuery).Assembly.GetTypes().Where(type => !type.IsInterface && type.IsAssignableTo(typeof(INodeQuery))).ToList();
 
-        Assert.NotEmpty(questions);
-        Assert.All(questions, question => Assert.Single(question.GetInterfaces(), each => each != typeof(INodeQuery) && each.IsAssignableTo(typeof(INodeQuery))));
+        Assert.NotEmpty(queries);
+        Assert.All(queries, query => Assert.Single(query.GetInterfaces(), each => each != typeof(INodeQuery) && each.IsAssignableTo(typeof(INodeQuery))));
     }
 }

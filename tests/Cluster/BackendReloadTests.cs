@@ -7,13 +7,13 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Cluster.Tests;
 
-/// <summary>A reload that changes some backends and nothing else: the actors of the others, and of the addresses, go on.</summary>
+/// <summary>Tests reloads that change only some backends. The actors of other backends and of the VIPs keep running.</summary>
 public sealed class BackendReloadTests
 {
     private static readonly BackendSettings Other = Samples.Backend with { Name = "other", Servers = [new ServerSettings("o1", "127.0.0.1", 9001, 100, false)] };
 
     [Fact]
-    public async Task Only_the_actors_of_the_changed_backend_begin_anew()
+    public async Task Reload_restarts_only_the_actors_of_the_changed_backend()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
@@ -35,7 +35,7 @@ public sealed class BackendReloadTests
 
         Assert.Equal(paths[3..6], await ReplacedByAsync(() => ReloadAsync(node, 3, "other", Samples.Backend, Other)));
         Assert.Equal(paths[6..], await ReplacedByAsync(() => ReloadAsync(node, 4, "app", Samples.Backend, Other)));
-        // It says what has changed since a revision that this node never had.
+        // This change list is relative to a revision that the node never had.
         Assert.Equal(paths, await ReplacedByAsync(() => ReloadAsync(node, 6, "app", Samples.Backend, Other)));
     }
 
@@ -57,44 +57,44 @@ public sealed class BackendReloadTests
     }
 
     [Fact]
-    public async Task Backend_that_comes_back_is_unknown_until_it_is_checked()
+    public async Task Readded_backend_has_unknown_health_until_it_is_checked()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
         var node = cluster["h1"];
-        foreach (var each in cluster.Living)
+        foreach (var each in cluster.RunningNodes)
             await ReloadAsync(each, 2, "other", Samples.Backend, Other);
-        await TestCluster.UntilAsync(async () => await VerdictsAsync(node) == "h1 up, h2 up", "both have judged o1");
+        await TestCluster.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up, h2 up", "both have judged o1");
 
-        foreach (var each in cluster.Living)
+        foreach (var each in cluster.RunningNodes)
             await ReloadAsync(each, 3, "other", Samples.Backend);
         Assert.DoesNotContain("o1", await ServersAsync(node), StringComparison.Ordinal);
         await ReloadAsync(node, 4, "other", Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
 
-        await TestCluster.UntilAsync(async () => await VerdictsAsync(node) == "h1 starting", "no verdict of before counts");
+        await TestCluster.UntilAsync(async () => await HealthStatesAsync(node) == "h1 starting", "no verdict of before counts");
     }
 
     [Theory]
     [InlineData("other")]
     [InlineData(null)]
-    public async Task Node_takes_back_its_verdicts_on_a_backend_that_is_gone(string? changed)
+    public async Task Node_withdraws_its_health_results_for_a_removed_backend(string? changed)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
         await ReloadAsync(cluster["h2"], 2, "other", Samples.Backend, Other);
         await ReloadAsync(cluster["h1"], 2, "other", Samples.Backend, Other);
-        await TestCluster.UntilAsync(async () => await VerdictsAsync(cluster["h1"]) == "h1 up, h2 up", "both have judged o1");
+        await TestCluster.UntilAsync(async () => await HealthStatesAsync(cluster["h1"]) == "h1 up, h2 up", "both have judged o1");
 
         await ReloadAsync(cluster["h2"], 3, changed, Samples.Backend);
 
-        await TestCluster.UntilAsync(async () => await VerdictsAsync(cluster["h1"]) == "h1 up", "h1 relies on no word of h2");
+        await TestCluster.UntilAsync(async () => await HealthStatesAsync(cluster["h1"]) == "h1 up", "h1 relies on no word of h2");
     }
 
-    /// <summary>Reminders, one backend in three reports, would take longer than this test waits.</summary>
+    /// <summary>The periodic resend, one backend per three reports, would take longer than this test waits.</summary>
     [Theory]
     [InlineData("b0")]
     [InlineData(null)]
-    public async Task Node_has_the_verdicts_of_its_peers_after_a_reload(string? changed)
+    public async Task Node_has_the_health_results_of_its_peers_after_a_reload(string? changed)
     {
         BackendSettings[] many = [Samples.Backend, .. Enumerable.Range(0, 120).Select(i => Other with { Name = $"b{i}", Check = Samples.Check with { Inter = TimeSpan.FromHours(1) } })];
         await using var cluster = new TestCluster();
@@ -113,15 +113,15 @@ public sealed class BackendReloadTests
     }
 
     [Fact]
-    public async Task Unchanged_backend_goes_on_to_follow_checks_and_operators()
+    public async Task Unchanged_backend_still_follows_checks_and_operator_commands()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
 
-        var order = node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Maint, null));
+        var command = node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Maint, null));
         await ReloadAsync(node, 2, "other", Samples.Backend, Other);
-        Assert.True((await order).Accepted);
+        Assert.True((await command).Accepted);
         await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "s1 gets nothing");
 
         node.Probes.Set("s2", ProbeCode.L4CON);
@@ -129,14 +129,14 @@ public sealed class BackendReloadTests
     }
 
     [Fact]
-    public async Task Answer_names_a_frontend_that_still_cannot_listen()
+    public async Task Reload_result_reports_a_frontend_that_still_cannot_listen()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
         await node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Drain));
         await TestCluster.UntilAsync(() => node.DataPlane.Frontends.IsEmpty, "www is closed");
-        node.DataPlane.Refusal = new ListenException("the port is taken", 98);
+        node.DataPlane.ListenError = new ListenException("the port is taken", 98);
         await node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Ready));
         await TestCluster.UntilAsync(
             async () => (await node.AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(2000, "", 0))).Rows.Any(row => row.Text.Contains("the port is taken", StringComparison.Ordinal)),
@@ -145,12 +145,12 @@ public sealed class BackendReloadTests
         Assert.Equal("the port is taken", await ReloadAsync(node, 2, "other", Samples.Backend, Other));
         Assert.Equal("the port is taken", await ReloadAsync(node, 3, "other", Samples.Backend, Other));
 
-        node.DataPlane.Refusal = null;
+        node.DataPlane.ListenError = null;
         Assert.Null(await ReloadAsync(node, 4, "other", Samples.Backend));
     }
 
     [Fact]
-    public async Task Stop_that_comes_meanwhile_drains_the_changed_backend()
+    public async Task Stop_during_a_reload_drains_the_changed_backend()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
@@ -164,24 +164,24 @@ public sealed class BackendReloadTests
         Assert.Null(await reloaded);
     }
 
-    /// <param name="changed">Null: anything may have.</param>
-    /// <returns>What is not in force.</returns>
+    /// <param name="changed">The changed backend; null if anything may have changed.</param>
+    /// <returns>The part that could not be applied, or null.</returns>
     private static async Task<string?> ReloadAsync(TestNode node, int revision, string? changed, params BackendSettings[] backends) =>
         (await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(
             Samples.Settings(node.Name, Samples.Vips(6)) with { Revision = revision, Backends = [.. backends], ChangedBackends = changed is null ? null : [changed] }))).Failure;
 
-    /// <summary>The answer to a reload waits for the listeners only.</summary>
+    /// <summary>Polls for the actor, because the reply to a reload waits only for the listeners.</summary>
     private static async Task<IActorRef> FindAsync(TestNode node, string path)
     {
         IActorRef? found = null;
         await TestCluster.UntilAsync(
-            async () => (found = (await node.System.ActorSelection($"/user/ha/{path}").Ask<ActorIdentity>(new Identify(path), TestCluster.Patience)).Subject) is not null, $"there is {path}");
+            async () => (found = (await node.System.ActorSelection($"/user/ha/{path}").Ask<ActorIdentity>(new Identify(path), TestCluster.WaitTimeout)).Subject) is not null, $"there is {path}");
         return found!;
     }
 
     private static async Task<string> ServersAsync(TestNode node) =>
         string.Join(", ", (await node.AskAsync<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows.Select(row => $"{row.Server} {row.State}"));
 
-    private static async Task<string> VerdictsAsync(TestNode node) => string.Join(
+    private static async Task<string> HealthStatesAsync(TestNode node) => string.Join(
         ", ", (await node.AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance)).Rows.Where(row => row.Backend == Other.Name).Select(row => $"{row.Node} {row.State}"));
 }

@@ -10,15 +10,15 @@ using ClusterExtension = Akka.Cluster.Cluster;
 namespace HaActors.Cluster.Tests;
 
 /// <summary>
-/// What a node believes of the cluster while it joins and when it is out. A member that is missing for a moment counts as dead, and then the
-/// connections that planned moves have left with it end.
+/// Tests a node's view of the membership while it joins and after it is removed. A member that is missing even briefly counts as dead,
+/// which ends the connections that planned moves left on it.
 /// </summary>
 public sealed class ClusterWatchTests : IAsyncLifetime
 {
-    private readonly ConcurrentQueue<NodeView> _views = [];
+    private readonly ConcurrentQueue<Membership> _views = [];
     private readonly ConcurrentQueue<VipMessages.NodeDisconnected> _disconnected = [];
 
-    // By address, as events of the cluster come.
+    // Sorted by address, the order in which cluster events arrive.
     private readonly TestNode[] _nodes;
 
     public ClusterWatchTests()
@@ -49,7 +49,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Node_that_is_out_of_the_cluster_does_not_take_the_others_for_gone()
+    public async Task Downed_node_does_not_report_the_other_members_as_removed()
     {
         await FormAsync(_nodes);
         var last = _nodes[2];
@@ -58,13 +58,13 @@ public sealed class ClusterWatchTests : IAsyncLifetime
 
         ClusterExtension.Get(last.System).Down(last.Address);
 
-        // The actor system ends with its cluster.
-        await last.System.WhenTerminated.WaitAsync(TestCluster.Patience);
+        // The actor system terminates when it leaves the cluster.
+        await last.System.WhenTerminated.WaitAsync(TestCluster.WaitTimeout);
         Assert.All(_views, view => Assert.Equal(["h1", "h2", "h3"], view.Nodes.Keys));
     }
 
     [Fact]
-    public async Task Closed_connection_of_a_member_is_told()
+    public async Task Closed_connection_to_a_member_is_reported()
     {
         await FormAsync(_nodes[..1]);
         var (system, address) = (_nodes[0].System, _nodes[0].Address);
@@ -88,13 +88,13 @@ public sealed class ClusterWatchTests : IAsyncLifetime
 
     private void Watch(TestNode node) => node.System.ActorOf(Props.Create(() => new Parent(_views, _disconnected)));
 
-    /// <summary>Keeps what the watching actor tells it.</summary>
+    /// <summary>Records the messages from the actor under test.</summary>
     private sealed class Parent : ReceiveActor
     {
-        public Parent(ConcurrentQueue<NodeView> views, ConcurrentQueue<VipMessages.NodeDisconnected> disconnected)
+        public Parent(ConcurrentQueue<Membership> views, ConcurrentQueue<VipMessages.NodeDisconnected> disconnected)
         {
-            Context.ActorOf(ClusterWatchActor.Props(TestCluster.Patience));
-            Receive<NodeView>(views.Enqueue);
+            Context.ActorOf(ClusterWatchActor.Props(TestCluster.WaitTimeout));
+            Receive<Membership>(views.Enqueue);
             Receive<VipMessages.NodeDisconnected>(disconnected.Enqueue);
             ReceiveAny(_ => { });
         }

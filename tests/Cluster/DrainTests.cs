@@ -5,15 +5,15 @@ namespace HaActors.Cluster.Tests;
 public sealed class DrainTests
 {
     [Fact]
-    public async Task Drained_node_stays_empty_over_a_restart_and_the_loss_of_the_leader()
+    public async Task Drained_node_stays_empty_after_a_restart_and_a_leader_crash()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(4);
         await cluster.AgreedVipsAsync();
 
-        var answer = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h3", true));
-        Assert.True(answer.Accepted, answer.Text);
-        await TestCluster.UntilAsync(() => !cluster.Lan.Owners.Values.Contains("h3") && cluster.SpreadWithout("h3") <= 1, "h3 is empty");
+        var reply = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h3", true));
+        Assert.True(reply.Accepted, reply.Text);
+        await TestCluster.UntilAsync(() => !cluster.Lan.Owners.Values.Contains("h3") && cluster.ImbalanceWithout("h3") <= 1, "h3 is empty");
         await ShowsDrainedAsync(cluster, "h3");
         await TestCluster.UntilAsync(() => cluster["h3"].DataPlane.IsStopping == true && cluster["h2"].DataPlane.IsStopping == false, "the data planes know");
 
@@ -24,13 +24,13 @@ public sealed class DrainTests
         var leader = await cluster.LeaderAsync();
         await cluster.CrashAsync(leader == "h3" ? "h1" : leader);
         await TestCluster.UntilAsync(
-            async () => (await NodesAsync(cluster.Living.First(node => node.Name != "h3"))).Count(row => row.Status != "down") == 3, "the lost one is given up");
+            async () => (await NodesAsync(cluster.RunningNodes.First(node => node.Name != "h3"))).Count(row => row.Status != "down") == 3, "the lost one is given up");
         await cluster.AgreedVipsAsync();
         Assert.DoesNotContain("h3", cluster.Lan.Owners.Values);
 
-        answer = await cluster["h3"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h3", false));
-        Assert.True(answer.Accepted, answer.Text);
-        await TestCluster.UntilAsync(() => cluster.Spread() == 0, "h3 has its share");
+        reply = await cluster["h3"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h3", false));
+        Assert.True(reply.Accepted, reply.Text);
+        await TestCluster.UntilAsync(() => cluster.Imbalance() == 0, "h3 has its share");
         await TestCluster.UntilAsync(() => cluster["h3"].DataPlane.IsStopping == false, "its data plane knows");
     }
 
@@ -41,8 +41,8 @@ public sealed class DrainTests
         await cluster.StartAsync(2);
         foreach (var node in new[] { "h1", "h2" })
         {
-            var answer = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode(node, true));
-            Assert.True(answer.Accepted, answer.Text);
+            var reply = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode(node, true));
+            Assert.True(reply.Accepted, reply.Text);
             await ShowsDrainedAsync(cluster, node);
         }
 
@@ -51,7 +51,7 @@ public sealed class DrainTests
     }
 
     [Fact]
-    public async Task Stranger_cannot_be_drained()
+    public async Task Drain_of_an_unknown_node_is_rejected()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
@@ -64,7 +64,7 @@ public sealed class DrainTests
     private static Task ShowsDrainedAsync(TestCluster cluster, string drained) => TestCluster.UntilAsync(
         async () =>
         {
-            var tables = await Task.WhenAll(cluster.Living.Select(NodesAsync));
+            var tables = await Task.WhenAll(cluster.RunningNodes.Select(NodesAsync));
             return tables.All(rows => rows.Any(row => row.Name == drained && row.Drained));
         },
         $"every node shows {drained} as drained");

@@ -35,7 +35,7 @@ public sealed class GuardianTests
     [Theory]
     [InlineData("counters", false)]
     [InlineData("health", true)]
-    public async Task Stopped_child_is_started_again_and_only_a_critical_one_restarts_the_others(string name, bool isCritical)
+    public async Task Stopped_child_is_restarted_and_only_a_critical_one_restarts_the_others(string name, bool isCritical)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
@@ -60,9 +60,9 @@ public sealed class GuardianTests
         {
             node.DataPlane.OnRead = null;
             blocked.Release();
-            released.Wait(TestCluster.Patience * 2);
+            released.Wait(TestCluster.WaitTimeout * 2);
         };
-        Assert.True(await blocked.WaitAsync(TestCluster.Patience));
+        Assert.True(await blocked.WaitAsync(TestCluster.WaitTimeout));
 
         var first = ReloadAsync(node, WithFrontend(2, "second"));
         var second = await ReloadAsync(node, WithFrontend(3, "third"));
@@ -81,7 +81,7 @@ public sealed class GuardianTests
         IActorRef? child = null;
         var selection = node.System.ActorSelection($"/user/ha/{name}");
         await TestCluster.UntilAsync(
-            async () => (child = (await selection.Ask<ActorIdentity>(new Identify(name), TestCluster.Patience)).Subject) is not null,
+            async () => (child = (await selection.Ask<ActorIdentity>(new Identify(name), TestCluster.WaitTimeout)).Subject) is not null,
             $"{name} is running");
         return child!;
     }

@@ -3,7 +3,10 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Cluster.Tests;
 
-/// <summary>The old or the new owner dies in a step of a planned move: the address has an owner, and nothing of the move stays.</summary>
+/// <summary>
+/// Crashes the previous or the new owner in each step of a planned move. The address must end up with an owner, and the move must leave no
+/// state.
+/// </summary>
 public sealed class HandoverDeathTests
 {
     [Theory]
@@ -13,46 +16,46 @@ public sealed class HandoverDeathTests
     [InlineData("redirect", false)]
     [InlineData("draining", true)]
     [InlineData("draining", false)]
-    public async Task Move_ends_well_whoever_dies_in_whichever_step(string step, bool ownerDies)
+    public async Task Move_leaves_an_owner_and_no_state_when_either_node_crashes_in_any_step(string step, bool ownerDies)
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(3) };
         await cluster.StartAsync(3);
-        await cluster.HandoversAtRestAsync();
-        var (owner, taker, asked) = await RolesAsync(cluster);
+        await cluster.WaitForHandoversAsync();
+        var (owner, newOwner, commandNode) = await RolesAsync(cluster);
         cluster[owner].Handover.Connections = 1;
-        var (busy, call) = step == "keep" ? (cluster[owner], "keep v1") : (cluster[taker], "redirect v1");
-        busy.Handover.Held = step == "draining" ? "" : call;
+        var (busy, call) = step == "keep" ? (cluster[owner], "keep v1") : (cluster[newOwner], "redirect v1");
+        busy.Handover.BlockedCallPrefix = step == "draining" ? "" : call;
         var before = busy.HandoverCalls("v1").Count;
 
-        Assert.True((await cluster[asked].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", taker))).Accepted);
+        Assert.True((await cluster[commandNode].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", newOwner))).Accepted);
         await TestCluster.UntilAsync(
             () => busy.HandoverCalls("v1").Skip(before).Any(made => made.StartsWith(call, StringComparison.Ordinal)), $"{busy.Name} is in the middle of {call}");
         if (step == "draining")
-            await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == taker, $"{taker} has v1");
+            await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == newOwner, $"{newOwner} has v1");
 
-        await cluster.CrashAsync(ownerDies ? owner : taker);
+        await cluster.CrashAsync(ownerDies ? owner : newOwner);
         busy.Handover.Release();
-        foreach (var node in cluster.Living)
+        foreach (var node in cluster.RunningNodes)
             node.Handover.Connections = 0;
 
-        await TestCluster.UntilAsync(() => cluster.Living.Any(node => node.Name == cluster.Lan.Owners.GetValueOrDefault("v1")), "v1 has a living owner");
-        await cluster.HandoversAtRestAsync();
-        await TestCluster.UntilAsync(() => cluster.Spread() <= 1 && cluster.Lan.Owners.Count == 3, "all have one, even");
-        await cluster.HandoversAtRestAsync();
+        await TestCluster.UntilAsync(() => cluster.RunningNodes.Any(node => node.Name == cluster.Lan.Owners.GetValueOrDefault("v1")), "v1 has a living owner");
+        await cluster.WaitForHandoversAsync();
+        await TestCluster.UntilAsync(() => cluster.Imbalance() <= 1 && cluster.Lan.Owners.Count == 3, "all have one, even");
+        await cluster.WaitForHandoversAsync();
     }
 
-    // The leader and first seed lives, so that the loss of either is planned for at once.
+    // The leader and first seed survives, so that either crash is replanned immediately.
     private static async Task<(string Owner, string Taker, string Asked)> RolesAsync(TestCluster cluster)
     {
         var leader = await cluster.LeaderAsync();
         var owner = cluster.Lan.Owners["v1"];
-        var others = cluster.Living.Select(node => node.Name).Where(name => name != owner).ToList();
+        var others = cluster.RunningNodes.Select(node => node.Name).Where(name => name != owner).ToList();
         if (owner == leader)
         {
-            // v1 goes to another first.
+            // Move v1 off the leader first.
             Assert.True((await cluster[leader].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", others[0]))).Accepted);
             await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == others[0], $"{others[0]} has v1");
-            await cluster.HandoversAtRestAsync();
+            await cluster.WaitForHandoversAsync();
             return (others[0], others[1], leader);
         }
 

@@ -3,15 +3,15 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Cluster.Tests;
 
-/// <summary>Planned moves between real actors: who is asked what, in which order, and that nothing stays.</summary>
+/// <summary>Tests planned moves between real actors: the calls made on each node, their order, and the cleanup.</summary>
 public sealed class HandoverTests
 {
     [Fact]
-    public async Task Move_is_prepared_by_both_and_cleaned_up_by_both()
+    public async Task Move_is_prepared_and_cleaned_up_on_both_nodes()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);
-        await cluster.HandoversAtRestAsync();
+        await cluster.WaitForHandoversAsync();
         var from = cluster.Lan.Owners["v1"];
         var to = from == "h1" ? "h2" : "h1";
 
@@ -19,7 +19,7 @@ public sealed class HandoverTests
         Assert.True(moved.Accepted, moved.Text);
 
         await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == to, $"{to} owns v1");
-        await cluster.HandoversAtRestAsync();
+        await cluster.WaitForHandoversAsync();
         Assert.Equal(["keep v1", "forget v1"], cluster[from].HandoverCalls("v1").TakeLast(2));
         Assert.Equal(["redirect v1 to 10.77.0.11", "direct v1"], cluster[to].HandoverCalls("v1").TakeLast(2));
     }
@@ -29,10 +29,10 @@ public sealed class HandoverTests
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);
-        await cluster.HandoversAtRestAsync();
+        await cluster.WaitForHandoversAsync();
         var from = cluster.Lan.Owners["v1"];
         var to = from == "h1" ? "h2" : "h1";
-        cluster[from].Handover.Able = false;
+        cluster[from].Handover.IsSupported = false;
 
         await cluster[from].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", to));
 
@@ -41,16 +41,16 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Stop_offers_what_it_owns_and_waits_for_its_connections()
+    public async Task Stop_hands_over_its_vips_and_waits_for_their_connections()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);
-        await cluster.HandoversAtRestAsync();
+        await cluster.WaitForHandoversAsync();
         var stopping = cluster["h2"];
         var own = cluster.Lan.Owners.Single(owner => owner.Value == "h2").Key;
         stopping.Handover.Connections = 1;
 
-        var stop = stopping.AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.Patience));
+        var stop = stopping.AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.WaitTimeout));
         await TestCluster.UntilAsync(() => cluster.Lan.Owners[own] == "h1", "h1 owns it");
         Assert.Contains($"redirect {own} to 10.77.0.11", cluster["h1"].Handover.Calls);
         Assert.DoesNotContain($"direct {own}", cluster["h1"].Handover.Calls);
@@ -63,17 +63,17 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Two_nodes_that_stop_at_once_hand_over_to_the_third()
+    public async Task Two_nodes_stopping_concurrently_hand_over_to_the_third()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
-        await cluster.HandoversAtRestAsync();
+        await cluster.WaitForHandoversAsync();
         await cluster.AgreedVipsAsync();
         var theirs = cluster.Lan.Owners.Where(owner => owner.Value != "h3").Select(owner => owner.Key).ToList();
         var before = cluster["h3"].Handover.Calls.Count;
 
         await Task.WhenAll(new[] { "h1", "h2" }.Select(
-            node => cluster[node].AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.Patience))));
+            node => cluster[node].AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.WaitTimeout))));
 
         Assert.All(cluster.Lan.Owners.Values, owner => Assert.Equal("h3", owner));
         var calls = cluster["h3"].Handover.Calls.Skip(before).ToList();
@@ -81,56 +81,56 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Address_that_comes_to_a_node_while_it_stops_is_handed_on_like_its_own()
+    public async Task Vip_acquired_while_stopping_is_also_handed_over()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
-        await cluster.HandoversAtRestAsync();
+        await cluster.WaitForHandoversAsync();
         var rows = (await cluster.AgreedVipsAsync()).Rows;
         var own = rows.First(row => row.Ranking.StartsWith("h2 h1", StringComparison.Ordinal)).Name;
         var other = rows.First(row => row.Ranking.StartsWith("h2 h3", StringComparison.Ordinal)).Name;
         var late = rows.First(row => row.Ranking.StartsWith("h3 h2", StringComparison.Ordinal)).Name;
-        var taker = cluster["h1"].Handover;
-        taker.Held = "redirect";
+        var newOwner = cluster["h1"].Handover;
+        newOwner.BlockedCallPrefix = "redirect";
 
-        var stop = cluster["h2"].AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.Patience));
+        var stop = cluster["h2"].AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.WaitTimeout));
         await TestCluster.UntilAsync(
-            () => taker.Calls.Contains($"redirect {own} to 10.77.0.11") && cluster["h3"].Handover.Calls.Contains($"redirect {other} to 10.77.0.11"),
+            () => newOwner.Calls.Contains($"redirect {own} to 10.77.0.11") && cluster["h3"].Handover.Calls.Contains($"redirect {other} to 10.77.0.11"),
             "both prepare to take what h2 has");
         await cluster.CrashAsync("h3");
         await TestCluster.UntilAsync(
             async () => (await cluster["h2"].AskAsync<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows.Any(row => row is { State: "master" } && row.Name == late),
             "h2 has one more");
-        taker.Release();
+        newOwner.Release();
 
         await stop;
         Assert.Equal("h1", cluster.Lan.Owners[late]);
-        Assert.Contains($"redirect {late} to 10.77.0.11", taker.Calls);
+        Assert.Contains($"redirect {late} to 10.77.0.11", newOwner.Calls);
     }
 
     [Fact]
-    public async Task Stop_that_falls_into_a_reload_hands_over_as_well()
+    public async Task Stop_during_a_reload_still_hands_over()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);
-        await cluster.HandoversAtRestAsync();
+        await cluster.WaitForHandoversAsync();
         var own = cluster.Lan.Owners.Single(owner => owner.Value == "h2").Key;
         var before = cluster["h1"].Handover.Calls.Count;
 
         var reload = cluster["h2"].AskAsync<GuardianMessages.Reconfigured>(
             new GuardianMessages.Reconfigure(Samples.Settings("h2", cluster.Vips) with { Revision = 2 }));
-        await cluster["h2"].AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.Patience));
+        await cluster["h2"].AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.WaitTimeout));
 
         await reload;
         Assert.Contains($"redirect {own} to 10.77.0.11", cluster["h1"].Handover.Calls.Skip(before));
     }
 
     [Fact]
-    public async Task Stop_ends_connections_that_outlast_the_limit()
+    public async Task Stop_aborts_connections_that_outlast_the_timeout()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);
-        await cluster.HandoversAtRestAsync();
+        await cluster.WaitForHandoversAsync();
         var own = cluster.Lan.Owners.Single(owner => owner.Value == "h2").Key;
         cluster["h2"].Handover.Connections = 1;
 

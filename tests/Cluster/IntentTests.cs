@@ -9,11 +9,11 @@ public sealed class IntentTests
     [Fact]
     public async Task Commands_from_both_sides_of_a_partition_merge_and_a_conflict_names_the_loser()
     {
-        await using var cluster = new TestCluster { CanBeCut = true };
+        await using var cluster = new TestCluster { CanPartition = true };
         await cluster.StartAsync(3);
         await cluster.AllUpAsync();
 
-        await cluster.CutOffAsync("h3", async () =>
+        await cluster.PartitionAsync("h3", async () =>
         {
             await SetAsync(cluster["h3"], "s1", AdminState.Maint, null);
             await SetAsync(cluster["h3"], "s2", AdminState.Maint, null);
@@ -22,7 +22,7 @@ public sealed class IntentTests
         });
 
         await TestCluster.UntilAsync(
-            () => cluster.Living.Select(node => node.Intent.Current.Overrides).All(servers =>
+            () => cluster.RunningNodes.Select(node => node.Intent.Current.Overrides).All(servers =>
                 (servers.StateOf("app", "s1"), servers.WeightOf("app", "s1", 100), servers.StateOf("app", "s2")) == (AdminState.Maint, 50, AdminState.Drain)),
             "all nodes have the commands of both sides");
         await TestCluster.UntilAsync(async () => (await ConflictsAsync(cluster["h2"])).Any(), "the conflict is an event");
@@ -54,7 +54,7 @@ public sealed class IntentTests
         await cluster.CrashAsync("h3");
 
         await TestCluster.UntilAsync(
-            () => cluster.Living.All(node => node.Intent.Current.Overrides.StateOf("app", "s1") == AdminState.Maint), "the others have it");
+            () => cluster.RunningNodes.All(node => node.Intent.Current.Overrides.StateOf("app", "s1") == AdminState.Maint), "the others have it");
     }
 
     private static async Task SetAsync(TestNode node, string server, AdminState? state, int? weight)

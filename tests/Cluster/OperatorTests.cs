@@ -17,40 +17,40 @@ public sealed class OperatorTests
         var before = await cluster.AgreedVipsAsync();
         var moved = before.Rows.First(row => row.Owner == "h1").Name;
 
-        var answer = await cluster["h3"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(moved, "h2"));
-        Assert.True(answer.Accepted, answer.Text);
+        var reply = await cluster["h3"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(moved, "h2"));
+        Assert.True(reply.Accepted, reply.Text);
         await TestCluster.UntilAsync(() => cluster.Lan.Owners[moved] == "h2", "the address is on h2");
-        await TestCluster.UntilAsync(() => cluster.Spread() == 0, "another took its place");
+        await TestCluster.UntilAsync(() => cluster.Imbalance() == 0, "another took its place");
 
-        answer = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.ReleaseVip(moved));
-        Assert.True(answer.Accepted, answer.Text);
+        reply = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.ReleaseVip(moved));
+        Assert.True(reply.Accepted, reply.Text);
         Assert.Equal("h2", (await cluster.AgreedVipsAsync()).Rows.First(row => row.Name == moved).Owner);
-        answer = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.ReleaseVip(moved));
-        Assert.False(answer.Accepted);
+        reply = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.ReleaseVip(moved));
+        Assert.False(reply.Accepted);
     }
 
     [Theory]
     [InlineData("nothing", "h1", "there is no VIP nothing")]
     [InlineData("v1", "h9", "h9 is not a node of the cluster now")]
-    public async Task Move_against_a_rule_is_refused_with_the_rule(string vip, string node, string rule)
+    public async Task Invalid_move_is_rejected_with_the_reason(string vip, string node, string reason)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
 
-        var answer = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(vip, node));
+        var reply = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(vip, node));
 
-        Assert.Equal(new AdminMessages.ChangeResult(false, rule), answer);
+        Assert.Equal(new AdminMessages.ChangeResult(false, reason), reply);
     }
 
     [Fact]
-    public async Task Drained_server_stays_drained_on_all_nodes_through_the_loss_of_any()
+    public async Task Drained_server_stays_drained_on_all_nodes_after_a_node_crash()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
         await PoolsAreAsync(cluster, "s1 s2");
 
-        var answer = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Drain, null));
-        Assert.True(answer.Accepted, answer.Text);
+        var reply = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Drain, null));
+        Assert.True(reply.Accepted, reply.Text);
         await PoolsAreAsync(cluster, "s2");
 
         var crashed = await cluster.CrashAsync("h2");
@@ -60,100 +60,100 @@ public sealed class OperatorTests
         await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "", AdminState.Ready, 7));
         await PoolsAreAsync(cluster, "s1 s2");
         await TestCluster.UntilAsync(
-            () => cluster.Living.All(node => node.DataPlane.Pools["app"].Servers.All(server => server.Weight == 7)), "the weight everywhere");
+            () => cluster.RunningNodes.All(node => node.DataPlane.Pools["app"].Servers.All(server => server.Weight == 7)), "the weight everywhere");
     }
 
     [Fact]
-    public async Task Word_on_thousands_of_servers_reaches_all_nodes_and_one_that_comes_back()
+    public async Task Command_for_thousands_of_servers_reaches_all_nodes_and_a_restarted_one()
     {
-        // Names as long as may be: one message of all this would be ten times as long as a frame may be.
+        // Names of maximum length: a single message with all of them would be ten times the frame size limit.
         var servers = Enumerable.Range(0, 5000).Select(i => new ServerSettings($"{i:D4}{new string('s', 59)}", "127.0.0.1", 8081, 100, false)).ToImmutableArray();
         await using var cluster = new TestCluster { Backend = Samples.Backend with { Check = null, Servers = servers } };
         await cluster.StartAsync(2);
-        await TestCluster.UntilAsync(() => cluster.Living.All(node => node.DataPlane.Pools.ContainsKey("app")), "the pools");
+        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.Pools.ContainsKey("app")), "the pools");
 
-        var answer = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "", AdminState.Ready, 7));
+        var reply = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "", AdminState.Ready, 7));
 
-        Assert.True(answer.Accepted, answer.Text);
-        await EverythingSaidAsync();
+        Assert.True(reply.Accepted, reply.Text);
+        await WaitForWeightsAsync();
         var crashed = await cluster.CrashAsync("h2");
         cluster.Restart(crashed);
-        await EverythingSaidAsync();
+        await WaitForWeightsAsync();
 
-        Task EverythingSaidAsync() => TestCluster.UntilAsync(
-            () => cluster.Living.Count() == 2 && cluster.Living.All(node => node.DataPlane.Pools.TryGetValue("app", out var pool)
+        Task WaitForWeightsAsync() => TestCluster.UntilAsync(
+            () => cluster.RunningNodes.Count() == 2 && cluster.RunningNodes.All(node => node.DataPlane.Pools.TryGetValue("app", out var pool)
                 && pool.Servers.Length == servers.Length && pool.Servers.All(server => server.Weight == 7)),
             "the weight of every server everywhere");
     }
 
     [Fact]
-    public async Task Drained_frontend_listens_nowhere_until_it_is_ready()
+    public async Task Drained_frontend_is_closed_on_all_nodes_until_it_is_set_ready()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
 
         await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Drain));
-        Assert.Equal(AdminState.Drain, (await cluster["h1"].AskAsync<AdminMessages.FrontendOrder>(new AdminMessages.GetFrontendOrder("www"))).State);
-        await TestCluster.UntilAsync(() => cluster.Living.All(node => node.DataPlane.Frontends.IsEmpty), "no listener");
+        Assert.Equal(AdminState.Drain, (await cluster["h1"].AskAsync<AdminMessages.FrontendAdminState>(new AdminMessages.GetFrontendAdminState("www"))).State);
+        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.Frontends.IsEmpty), "no listener");
         await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Ready));
-        Assert.Equal(AdminState.Ready, (await cluster["h2"].AskAsync<AdminMessages.FrontendOrder>(new AdminMessages.GetFrontendOrder("www"))).State);
-        await TestCluster.UntilAsync(() => cluster.Living.All(node => node.DataPlane.Frontends.Count == 1), "all listen");
+        Assert.Equal(AdminState.Ready, (await cluster["h2"].AskAsync<AdminMessages.FrontendAdminState>(new AdminMessages.GetFrontendAdminState("www"))).State);
+        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.Frontends.Count == 1), "all listen");
     }
 
     [Fact]
-    public async Task Stick_entries_reach_all_nodes_and_one_that_comes_back()
+    public async Task Stick_entries_reach_all_nodes_and_a_restarted_one()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
         StickEntry[] entries = [.. Enumerable.Range(0, 600).Select(i => new StickEntry("app", $"192.0.2.{i}", $"s{i % 3}", 1000 + i))];
 
         foreach (var entry in entries)
-            cluster["h1"].DataPlane.Noted.Enqueue(entry);
+            cluster["h1"].DataPlane.PendingStickChanges.Enqueue(entry);
 
-        await TestCluster.UntilAsync(() => cluster.Living.All(node => node.DataPlane.Stuck.Count == entries.Length), "the entries everywhere");
+        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.StickEntries.Count == entries.Length), "the entries everywhere");
 
-        // What is noted on one node before it dies is with the others, and with the node itself when it comes back.
+        // Entries recorded on a node before it crashes survive on the others and return to it when it restarts.
         var crashed = await cluster.CrashAsync("h1");
-        cluster["h2"].DataPlane.Noted.Enqueue(entries[0] with { Server = "s9", UsedUnixMs = 5000 });
-        await TestCluster.UntilAsync(() => cluster["h3"].DataPlane.Stuck[("app", entries[0].Key)].Server == "s9", "a change while the node is away");
+        cluster["h2"].DataPlane.PendingStickChanges.Enqueue(entries[0] with { Server = "s9", UsedUnixMs = 5000 });
+        await TestCluster.UntilAsync(() => cluster["h3"].DataPlane.StickEntries[("app", entries[0].Key)].Server == "s9", "a change while the node is away");
         cluster.Restart(crashed);
-        await TestCluster.UntilAsync(() => cluster["h1"].DataPlane.Stuck.Count == entries.Length, "the entries on the node that came back");
-        Assert.Equal("s9", cluster["h1"].DataPlane.Stuck[("app", entries[0].Key)].Server);
-        Assert.Equal(entries.Skip(1).ToHashSet(), cluster["h1"].DataPlane.Stuck.Values.Where(entry => entry.Server != "s9").ToHashSet());
+        await TestCluster.UntilAsync(() => cluster["h1"].DataPlane.StickEntries.Count == entries.Length, "the entries on the node that came back");
+        Assert.Equal("s9", cluster["h1"].DataPlane.StickEntries[("app", entries[0].Key)].Server);
+        Assert.Equal(entries.Skip(1).ToHashSet(), cluster["h1"].DataPlane.StickEntries.Values.Where(entry => entry.Server != "s9").ToHashSet());
     }
 
     [Fact]
-    public async Task Ban_holds_on_all_nodes_and_on_one_that_comes_back_until_it_is_lifted()
+    public async Task Ban_applies_on_all_nodes_and_a_restarted_one_until_it_is_lifted()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
         Task<AdminMessages.ChangeResult> BanAsync(string node, string network) =>
             cluster[node].AskAsync<AdminMessages.ChangeResult>(new ClientMessages.AddBan(IPNetwork.Parse(network), TimeSpan.FromHours(1), "test"));
-        bool Holds(string node, string address) => cluster[node].DataPlane.Guard.Bans.Contains(IPAddress.Parse(address).GetAddressBytes());
+        bool IsBanned(string node, string address) => cluster[node].DataPlane.Guard.Bans.Contains(IPAddress.Parse(address).GetAddressBytes());
 
         await BanAsync("h1", "192.0.2.0/24");
-        await TestCluster.UntilAsync(() => cluster.Living.All(node => Holds(node.Name, "192.0.2.7")), "the ban everywhere");
+        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => IsBanned(node.Name, "192.0.2.7")), "the ban everywhere");
 
         var crashed = await cluster.CrashAsync("h1");
         await BanAsync("h2", "198.51.100.1/32");
         cluster.Restart(crashed);
-        await TestCluster.UntilAsync(() => Holds("h1", "192.0.2.7") && Holds("h1", "198.51.100.1"), "the bans on the node that came back");
+        await TestCluster.UntilAsync(() => IsBanned("h1", "192.0.2.7") && IsBanned("h1", "198.51.100.1"), "the bans on the node that came back");
 
         var lifted = await cluster["h3"].AskAsync<AdminMessages.ChangeResult>(new ClientMessages.RemoveBan(IPNetwork.Parse("192.0.2.0/24")));
         Assert.Equal("192.0.2.0/24 is banned no longer", lifted.Text);
-        await TestCluster.UntilAsync(() => cluster.Living.All(node => !Holds(node.Name, "192.0.2.7")), "the end of the ban everywhere");
+        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => !IsBanned(node.Name, "192.0.2.7")), "the end of the ban everywhere");
         Assert.Equal("198.51.100.1", Assert.Single((await cluster["h1"].AskAsync<ClientMessages.BanTable>(ClientMessages.GetBans.Instance)).Rows).Network);
     }
 
     [Fact]
-    public async Task Client_gains_nothing_by_going_to_another_node()
+    public async Task Limit_counts_a_clients_connections_across_all_nodes()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
         var limit = new LimitSettings("crowd", new LimitKey(StickKey.Source), LimitCount.Connections, 30, TimeSpan.FromHours(1), new LimitAction.Reject());
         var source = LimitSource.Of([192, 0, 2, 1], limit.Key);
-        var tables = cluster.Living.ToDictionary(node => node.Name, node => node.DataPlane.Guard.Renew("www", [limit]).Single());
-        bool IsOver(string node) => tables[node].IsOver(source, Environment.TickCount64);
+        var tables = cluster.RunningNodes.ToDictionary(node => node.Name, node => node.DataPlane.Guard.UpdateLimits("www", [limit]).Single());
+        bool IsOver(string node) => tables[node].IsExceeded(source, Environment.TickCount64);
         var other = LimitSource.Of([192, 0, 2, 2], limit.Key);
         foreach (var table in tables.Values)
             table.Count(other, Environment.TickCount64, 5);
@@ -165,7 +165,7 @@ public sealed class OperatorTests
         }
 
         await TestCluster.UntilAsync(() => tables.Keys.All(IsOver), "33 of 30 connections on every node");
-        Assert.All(tables.Values, table => Assert.False(table.IsOver(other, Environment.TickCount64)));
+        Assert.All(tables.Values, table => Assert.False(table.IsExceeded(other, Environment.TickCount64)));
     }
 
     [Fact]
@@ -173,14 +173,14 @@ public sealed class OperatorTests
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
-        cluster["h2"].DataPlane.TakesStick = false;
+        cluster["h2"].DataPlane.HasStickTables = false;
 
-        cluster["h1"].DataPlane.Noted.Enqueue(new StickEntry("app", "192.0.2.1", "s1", 1000));
-        cluster["h1"].DataPlane.Noted.Enqueue(new StickEntry("app", "192.0.2.2", "s1", 1000));
+        cluster["h1"].DataPlane.PendingStickChanges.Enqueue(new StickEntry("app", "192.0.2.1", "s1", 1000));
+        cluster["h1"].DataPlane.PendingStickChanges.Enqueue(new StickEntry("app", "192.0.2.2", "s1", 1000));
         await TestCluster.UntilAsync(() => cluster["h2"].DataPlane.Refused > 0, "what h2 has no table for");
-        cluster["h2"].DataPlane.TakesStick = true;
+        cluster["h2"].DataPlane.HasStickTables = true;
 
-        await TestCluster.UntilAsync(() => cluster["h2"].DataPlane.Stuck.Count == 2, "the entries");
+        await TestCluster.UntilAsync(() => cluster["h2"].DataPlane.StickEntries.Count == 2, "the entries");
         var shown = await cluster["h2"].AskAsync<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries("app", "192.0.2.2", null));
         Assert.Equal(("192.0.2.2", "s1"), (Assert.Single(shown.Rows).Key, shown.Rows[0].Server));
         var none = await cluster["h2"].AskAsync<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries("mail", null, null));
@@ -196,7 +196,7 @@ public sealed class OperatorTests
         cluster["h1"].DataPlane.Servers = [new ServerCounters("app", "s1", 3, 10, 0, 0, 0)];
         cluster["h2"].DataPlane.Servers = [new ServerCounters("app", "s1", 4, 20, 0, 0, 0)];
 
-        foreach (var node in cluster.Living)
+        foreach (var node in cluster.RunningNodes)
         {
             await TestCluster.UntilAsync(
                 async () => (await node.AskAsync<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows[0] is
@@ -208,18 +208,18 @@ public sealed class OperatorTests
     [Theory]
     [InlineData("nothing", "", "there is no backend nothing; there are: app")]
     [InlineData("app", "s9", "backend app has no server s9; it has: s1, s2")]
-    public async Task Order_against_a_rule_is_refused_with_the_rule(string backend, string server, string rule)
+    public async Task Invalid_server_command_is_rejected_with_the_reason(string backend, string server, string reason)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
 
-        var answer = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer(backend, server, AdminState.Drain, null));
+        var reply = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer(backend, server, AdminState.Drain, null));
 
-        Assert.Equal(new AdminMessages.ChangeResult(false, rule), answer);
+        Assert.Equal(new AdminMessages.ChangeResult(false, reason), reply);
     }
 
     private static Task PoolsAreAsync(TestCluster cluster, string servers) => TestCluster.UntilAsync(
-        () => cluster.Living.All(node => node.DataPlane.Pools.TryGetValue("app", out var pool)
+        () => cluster.RunningNodes.All(node => node.DataPlane.Pools.TryGetValue("app", out var pool)
             && string.Join(' ', pool.Servers.Select(server => server.Name)) == servers),
         $"pools of {servers} everywhere");
 
@@ -231,7 +231,7 @@ public sealed class OperatorTests
 
         var vips = await cluster.AgreedVipsAsync();
         Assert.All(vips.Rows, row => Assert.Equal(row.Owner, row.Ranking.Split(' ')[0]));
-        foreach (var node in cluster.Living)
+        foreach (var node in cluster.RunningNodes)
         {
             await TestCluster.UntilAsync(
                 async () =>

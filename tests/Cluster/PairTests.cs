@@ -2,24 +2,24 @@ using HaActors.Actors.Messages;
 
 namespace HaActors.Cluster.Tests;
 
-/// <summary>The site of two nodes: whichever dies, the other one has a cluster, and its operators can work.</summary>
+/// <summary>Tests a two-node site: whichever node dies, the other remains a cluster and accepts operator commands.</summary>
 public sealed class PairTests
 {
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Survivor_goes_on_as_a_cluster_and_the_return_takes_only_a_fair_share(bool leaderDies)
+    public async Task Survivor_remains_a_cluster_and_the_restarted_node_takes_only_its_share(bool leaderDies)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
         await cluster.AllUpAsync();
         var leader = await cluster.LeaderAsync();
-        var lost = leaderDies ? leader : cluster.Living.First(node => node.Name != leader).Name;
-        var survivor = cluster.Living.First(node => node.Name != lost);
+        var lost = leaderDies ? leader : cluster.RunningNodes.First(node => node.Name != leader).Name;
+        var survivor = cluster.RunningNodes.First(node => node.Name != lost);
 
         var crashed = await cluster.CrashAsync(lost);
 
-        // The order is given before anybody has noticed the loss.
+        // The command is sent before the crash has been detected.
         var drained = await survivor.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode(survivor.Name, true));
         Assert.True(drained.Accepted, drained.Text);
         Assert.True((await survivor.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode(survivor.Name, false))).Accepted);

@@ -1,2 +1,2 @@
-// So many classes at once, on two processors as well: they wait for gossip more than they work.
+// Run four classes concurrently even on two CPUs, because they mostly wait for gossip.
 [assembly: CollectionBehavior(MaxParallelThreads = 4)]

@@ -17,13 +17,13 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public async Task Crash_leaves_the_survivors_even_and_the_return_moves_exactly_two()
+    public async Task Crash_leaves_the_survivors_balanced_and_the_restart_moves_exactly_two_vips()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
         await cluster.AgreedVipsAsync();
 
-        // The LAN decides at once, long before the cluster notices.
+        // Failover on the LAN is immediate, long before the cluster detects the crash.
         var crashed = await cluster.CrashAsync("h3");
         Assert.Equal([3, 3], cluster.Loads().Values);
         var afterCrash = cluster.Lan.Owners;
@@ -45,7 +45,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public async Task Closed_connection_makes_exactly_the_successors_suspicious()
+    public async Task Closed_connection_makes_only_the_successors_suspect_the_owner()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
@@ -53,7 +53,7 @@ public sealed class PlacementTests
 
         await cluster.CrashAsync("h3");
 
-        foreach (var node in cluster.Living)
+        foreach (var node in cluster.RunningNodes)
         {
             var orphans = vips.Rows.Where(row => row.Ranking.StartsWith($"h3 {node.Name}", StringComparison.Ordinal)).Select(row => row.Name).ToList();
             await TestCluster.UntilAsync(() => orphans.All(node.Engine.Suspected.Contains), $"{node.Name} asks for {string.Join(' ', orphans)}");
@@ -62,7 +62,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public async Task Health_failing_moves_the_addresses_that_require_the_backend()
+    public async Task Failed_health_checks_move_the_vips_that_require_the_backend()
     {
         await using var cluster = new TestCluster
         {
@@ -74,7 +74,7 @@ public sealed class PlacementTests
             cluster["h1"].Probes.Set(server, ProbeCode.L4CON);
 
         await TestCluster.UntilAsync(
-            () => new[] { "v1", "v2", "v3" }.All(vip => cluster.Lan.Owners[vip] != "h1") && cluster.Spread() <= 1,
+            () => new[] { "v1", "v2", "v3" }.All(vip => cluster.Lan.Owners[vip] != "h1") && cluster.Imbalance() <= 1,
             "h1 holds none of the addresses that require app, and the rest is even");
         await TestCluster.UntilAsync(
             async () => (await cluster["h2"].AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance)).Rows

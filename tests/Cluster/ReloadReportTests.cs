@@ -7,11 +7,11 @@ using ClusterExtension = Akka.Cluster.Cluster;
 
 namespace HaActors.Cluster.Tests;
 
-/// <summary>What another node hears of one that reloads.</summary>
+/// <summary>Tests the reports that a peer receives from a reloading node.</summary>
 public sealed class ReloadReportTests
 {
     [Fact]
-    public async Task Owner_that_reloads_never_says_that_it_owns_nothing()
+    public async Task Owner_reports_all_its_vips_throughout_a_reload()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
@@ -44,14 +44,14 @@ public sealed class ReloadReportTests
     {
         public Guardian(ConcurrentQueue<ClusterMessages.NodeReport> reports)
         {
-            Context.ActorOf(Props.Create(() => new Ear(reports)), "gossip");
+            Context.ActorOf(Props.Create(() => new ReportRecorder(reports)), "gossip");
             ReceiveAny(_ => { });
         }
     }
 
-    private sealed class Ear : ReceiveActor
+    private sealed class ReportRecorder : ReceiveActor
     {
-        public Ear(ConcurrentQueue<ClusterMessages.NodeReport> reports)
+        public ReportRecorder(ConcurrentQueue<ClusterMessages.NodeReport> reports)
         {
             Receive<ClusterMessages.NodeReport>(reports.Enqueue);
             ReceiveAny(_ => { });

@@ -13,19 +13,19 @@ namespace HaActors.Cluster.Tests;
 public sealed class ReplicationTests
 {
     [Fact]
-    public async Task Limit_counts_and_events_of_a_dead_node_reach_its_successor()
+    public async Task Limit_counts_and_events_of_a_crashed_node_return_after_its_restart()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
         var limit = new LimitSettings(
             "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
         var clients = Enumerable.Range(0, 20_000).Select(i => new LimitSource((UInt128)i, 0)).ToList();
-        LimitTable AddLimit(string node) => cluster[node].DataPlane.Guard.Renew("www", [limit]).Single();
+        LimitTable AddLimit(string node) => cluster[node].DataPlane.Guard.UpdateLimits("www", [limit]).Single();
         Task AllOverAsync(LimitTable table, string what) =>
-            TestCluster.UntilAsync(() => clients.TrueForAll(client => table.IsOver(client, Environment.TickCount64)), what);
+            TestCluster.UntilAsync(() => clients.TrueForAll(client => table.IsExceeded(client, Environment.TickCount64)), what);
         var (first, second) = (AddLimit("h1"), AddLimit("h2"));
 
-        cluster["h1"].Guardian.Tell(new EventMessages.Ordered("marker", "before the crash"));
+        cluster["h1"].Guardian.Tell(new EventMessages.CommandExecuted("marker", "before the crash"));
         clients.ForEach(client => first.Count(client, Environment.TickCount64, 4));
         await AllOverAsync(second, "the counts on h2");
         await HasEventAsync(cluster["h2"], "marker");
@@ -44,8 +44,8 @@ public sealed class ReplicationTests
         await cluster.StartAsync(1);
         var node = cluster["h1"];
         await BanAsync(node, "192.0.2.1/32");
-        node.DataPlane.Noted.Enqueue(new StickEntry("app", "new", "s1", 1000));
-        node.Guardian.Tell(new EventMessages.Ordered("new", ""));
+        node.DataPlane.PendingStickChanges.Enqueue(new StickEntry("app", "new", "s1", 1000));
+        node.Guardian.Tell(new EventMessages.CommandExecuted("new", ""));
 
         var received = new ConcurrentQueue<IClusterMessage>();
         var configuration = ConfigurationFactory.ParseString("akka.cluster.app-version = \"0.1.0\"")
@@ -64,7 +64,7 @@ public sealed class ReplicationTests
             await TestCluster.UntilAsync(() => received.Contains(new ClusterMessages.BansTaken(77)), "the acknowledgement");
             Assert.True(node.DataPlane.Guard.Bans.Contains([192, 0, 2, 9]));
 
-            await TestCluster.UntilAsync(() => node.DataPlane.Stuck.Count == 3, "both pages of the old node's stick table");
+            await TestCluster.UntilAsync(() => node.DataPlane.StickEntries.Count == 3, "both pages of the old node's stick table");
             await TestCluster.UntilAsync(
                 () => received.OfType<ClusterMessages.StickBatch>().Any(batch => batch.Entries.Any(entry => entry.Key == "new")),
                 "the stick entry");

@@ -10,8 +10,10 @@ namespace HaActors.Cluster.Tests;
 /// <summary>Nodes h1, h2, … with real remoting on loopback, on one fake LAN. Disposing stops what still runs.</summary>
 public sealed class TestCluster : IAsyncDisposable
 {
-    /// <summary>For whatever should take a second or two; generous, because test machines are slow and shared.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    /// <summary>
+    /// The timeout for operations that should take a second or two. It is generous because test machines are slow and shared.
+    /// </summary>
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private readonly Dictionary<string, TestNode> _nodes = [];
 
@@ -23,32 +25,32 @@ public sealed class TestCluster : IAsyncDisposable
 
     public PlacementSettings Placement { get; init; } = new() { HoldDown = TimeSpan.FromMilliseconds(200) };
 
-    /// <summary>Whether <see cref="CutOffAsync"/> may be called.</summary>
-    public bool CanBeCut { get; init; }
+    /// <summary>Whether <see cref="PartitionAsync"/> may be called.</summary>
+    public bool CanPartition { get; init; }
 
     /// <summary>Whether a node treats its cluster connections as authenticated.</summary>
     public Func<string, bool> IsAuthenticated { get; init; } = _ => false;
 
     public TestNode this[string name] => _nodes[name];
 
-    public IEnumerable<TestNode> Living => _nodes.Values;
+    public IEnumerable<TestNode> RunningNodes => _nodes.Values;
 
-    /// <summary>Starts a cluster of h1 to hN and waits until its plan is in force on the LAN.</summary>
+    /// <summary>Starts a cluster of h1 to hN and waits until its plan is applied on the LAN.</summary>
     public async Task StartAsync(int nodes)
     {
         var names = Enumerable.Range(1, nodes).Select(i => $"h{i}").ToArray();
         foreach (var name in names)
-            _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, Backend, CanBeCut, IsAuthenticated(name));
+            _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, Backend, CanPartition, IsAuthenticated(name));
 
         var seed = _nodes["h1"].Address;
         foreach (var node in _nodes.Values)
             node.Join(seed);
 
         await AllUpAsync();
-        await UntilAsync(() => Loads().Count == nodes && Spread() <= 1, "the addresses are spread");
+        await UntilAsync(() => Loads().Count == nodes && Imbalance() <= 1, "the addresses are spread");
     }
 
-    /// <summary>Ends a node without a word to anyone.</summary>
+    /// <summary>Terminates a node without notifying its peers.</summary>
     public async Task<TestNode> CrashAsync(string name)
     {
         _nodes.Remove(name, out var node);
@@ -62,12 +64,15 @@ public sealed class TestCluster : IAsyncDisposable
     {
         var seed = _nodes.Values.First().Address;
         _nodes[crashed.Name] = TestNode.Start(
-            crashed.Name, crashed.Address.Port!.Value, Lan, Vips, Placement, Backend, CanBeCut, IsAuthenticated(crashed.Name));
+            crashed.Name, crashed.Address.Port!.Value, Lan, Vips, Placement, Backend, CanPartition, IsAuthenticated(crashed.Name));
         _nodes[crashed.Name].Join(seed);
     }
 
-    /// <summary>Cuts a node off from all others, for as long as <paramref name="meanwhile"/> takes, and waits until each part misses the other.</summary>
-    public async Task CutOffAsync(string name, Func<Task> meanwhile)
+    /// <summary>
+    /// Partitions a node from all others, waits until both sides see each other as unreachable, runs <paramref name="action"/>, and
+    /// heals the partition.
+    /// </summary>
+    public async Task PartitionAsync(string name, Func<Task> action)
     {
         var others = _nodes.Values.Where(node => node.Name != name).ToList();
         Task CutAsync(bool isCut) => Task.WhenAll(others.SelectMany(other => new[] { other.CutAsync(_nodes[name], isCut), _nodes[name].CutAsync(other, isCut) }));
@@ -76,25 +81,25 @@ public sealed class TestCluster : IAsyncDisposable
         await UntilAsync(
             () => Unreachable(_nodes[name]) == others.Count && others.All(other => Unreachable(other) == 1),
             $"{name} and the others miss each other");
-        await meanwhile();
+        await action();
         await CutAsync(false);
         await AllUpAsync();
     }
 
     private static int Unreachable(TestNode node) => Akka.Cluster.Cluster.Get(node.System).State.Unreachable.Count;
 
-    /// <summary>Starts one more node, which joins.</summary>
-    /// <param name="backend">As this node has it; null: as all.</param>
+    /// <summary>Starts and joins one more node.</summary>
+    /// <param name="backend">The backend settings of this node; null for the cluster's.</param>
     public void Start(string name, BackendSettings? backend = null, OperatorIntent? intent = null)
     {
         var seed = _nodes.Values.First().Address;
-        _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, backend ?? Backend, CanBeCut, IsAuthenticated(name), intent);
+        _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, backend ?? Backend, CanPartition, IsAuthenticated(name), intent);
         _nodes[name].Join(seed);
     }
 
     /// <summary>
-    /// Waits until every living node has exactly the living ones as members, in their present incarnation and up. A newcomer that only
-    /// the leader knows of yet would be forgotten if that one crashed.
+    /// Waits until every running node sees exactly the running nodes as members, up and in their current incarnation. A joining node known
+    /// only to the leader would be forgotten if the leader crashed.
     /// </summary>
     public Task AllUpAsync() => UntilAsync(
         () =>
@@ -107,7 +112,7 @@ public sealed class TestCluster : IAsyncDisposable
         },
         "the living nodes are the members");
 
-    /// <summary>Waits until all nodes agree on who leads.</summary>
+    /// <summary>Waits until all nodes agree on the leader.</summary>
     public async Task<string> LeaderAsync()
     {
         var leader = "";
@@ -126,15 +131,15 @@ public sealed class TestCluster : IAsyncDisposable
     public ImmutableSortedDictionary<string, int> Loads() =>
         Lan.Owners.Values.CountBy(owner => owner).ToImmutableSortedDictionary();
 
-    public int Spread() => SpreadWithout("");
+    public int Imbalance() => ImbalanceWithout("");
 
-    public int SpreadWithout(string left)
+    public int ImbalanceWithout(string excluded)
     {
-        var loads = _nodes.Keys.Where(name => name != left).Select(name => Loads().GetValueOrDefault(name)).ToList();
+        var loads = _nodes.Keys.Where(name => name != excluded).Select(name => Loads().GetValueOrDefault(name)).ToList();
         return loads.Max() - loads.Min();
     }
 
-    /// <summary>Waits until every living node gives the same, agreed answer.</summary>
+    /// <summary>Waits until all running nodes return the same VIP table.</summary>
     public async Task<AdminMessages.VipTable> AgreedVipsAsync()
     {
         var tables = new List<AdminMessages.VipTable>();
@@ -151,29 +156,29 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until all nodes know who owns what, what was kept is forgotten and what was redirected is not any more: also the start may move addresses,
-    /// and who has not heard of an owner yet prepares nothing with it.
+    /// Waits until all nodes know the owners and every keep and redirect has been undone. Startup can also move addresses, and a node that
+    /// does not yet know the owner prepares no handover with it.
     /// </summary>
-    public async Task HandoversAtRestAsync()
+    public async Task WaitForHandoversAsync()
     {
         await AgreedVipsAsync();
-        await UntilAsync(() => Vips.All(vip => Living.All(node => IsAtRest(node.HandoverCalls(vip.Name)))), "every move is done with");
+        await UntilAsync(() => Vips.All(vip => RunningNodes.All(node => IsCleanedUp(node.HandoverCalls(vip.Name)))), "every move is done with");
     }
 
-    private static bool IsAtRest(List<string> calls) =>
+    private static bool IsCleanedUp(List<string> calls) =>
         !Last(calls, "keep", "forget", "abort").StartsWith("keep", StringComparison.Ordinal)
         && !Last(calls, "redirect", "direct").StartsWith("redirect", StringComparison.Ordinal);
 
     private static string Last(List<string> calls, params string[] kinds) => calls.LastOrDefault(call => kinds.Contains(call.Split(' ')[0])) ?? "";
 
-    public static Task UntilAsync(Func<bool> condition, string what) => UntilAsync(() => Task.FromResult(condition()), what);
+    public static Task UntilAsync(Func<bool> condition, string description) => UntilAsync(() => Task.FromResult(condition()), description);
 
-    public static async Task UntilAsync(Func<Task<bool>> condition, string what)
+    public static async Task UntilAsync(Func<Task<bool>> condition, string description)
     {
         var waiting = Stopwatch.StartNew();
         while (!await condition())
         {
-            Assert.True(waiting.Elapsed < Patience, $"within {Patience.TotalSeconds} s: {what}");
+            Assert.True(waiting.Elapsed < WaitTimeout, $"within {WaitTimeout.TotalSeconds} s: {description}");
             await Task.Delay(20);
         }
     }

@@ -47,17 +47,17 @@ public sealed class TestNode
 
     public static TestNode Start(
         string name, int port, FakeLan lan, ImmutableArray<VipSettings> vips, PlacementSettings placement, BackendSettings backend,
-        bool canBeCut = false, bool isAuthenticated = false, OperatorIntent? intent = null)
+        bool canPartition = false, bool isAuthenticated = false, OperatorIntent? intent = null)
     {
         var configuration = ConfigurationFactory.ParseString(Configuration(name, port));
-        var system = ActorSystem.Create("ha", canBeCut ? ConfigurationFactory.ParseString(Cuttable).WithFallback(configuration) : configuration);
+        var system = ActorSystem.Create("ha", canPartition ? ConfigurationFactory.ParseString(PartitionableConfig).WithFallback(configuration) : configuration);
         var dataPlane = new FakeDataPlane();
         var handover = new FakeHandover();
         var probes = new FakeProbes();
         var engine = lan.Join(name);
         var names = new HostNames(_ => [IPAddress.Parse("10.0.0.22")]);
         var services = new NodeServices(
-            engine, dataPlane, handover, probes, new CheckScheduler(), new FakeNames(), new PlanMemory(), TimeProvider.System)
+            engine, dataPlane, handover, probes, new CheckScheduler(), new FakeHostNames(), new RetainedClusterState(), TimeProvider.System)
         {
             IsClusterAuthenticated = isAuthenticated,
             Templates = names.Templates,
@@ -66,27 +66,27 @@ public sealed class TestNode
         var timings = new NodeTimings
         {
             ReportInterval = TimeSpan.FromMilliseconds(250),
-            NamesakesAfter = TimeSpan.FromSeconds(1),
+            DuplicateNameDelay = TimeSpan.FromSeconds(1),
             FallbackAfter = TimeSpan.FromSeconds(30),
-            MoveTimeout = TestCluster.Patience,
+            MoveTimeout = TestCluster.WaitTimeout,
             KeptCountInterval = TimeSpan.FromMilliseconds(50),
-            // A busy machine is no reason for a plain move here.
-            HandoverAskLimit = TimeSpan.FromSeconds(20),
-            HandoverMoveLimit = TimeSpan.FromSeconds(30),
-            ReleaseTimeout = TestCluster.Patience,
+            // A busy machine must not cause a move without handover.
+            HandoverRequestTimeout = TimeSpan.FromSeconds(20),
+            HandoverMoveTimeout = TimeSpan.FromSeconds(30),
+            ReleaseTimeout = TestCluster.WaitTimeout,
         };
-        var guardian = system.ActorOf(NodeGuardian.Props(new SettingsInForce(Samples.Settings(name, vips) with { Placement = placement, Backends = [backend] }), services, timings), "ha");
+        var guardian = system.ActorOf(NodeGuardian.Props(new ActiveSettings(Samples.Settings(name, vips) with { Placement = placement, Backends = [backend] }), services, timings), "ha");
         return new TestNode(name, system, guardian, engine, dataPlane, handover, probes) { Intent = services.Intent, Names = names };
     }
 
-    /// <summary>What planned moves of a VIP asked of the system, in order.</summary>
+    /// <summary>Returns the handover calls made for a VIP, in order.</summary>
     public List<string> HandoverCalls(string vip) => [.. Handover.Calls.Where(call => call.Split(' ').Contains(vip))];
 
     public void Join(Address seed) => ClusterExtension.Get(System).Join(seed);
 
-    public Task<T> AskAsync<T>(object question) => Guardian.Ask<T>(question, TestCluster.Patience);
+    public Task<T> AskAsync<T>(object request) => Guardian.Ask<T>(request, TestCluster.WaitTimeout);
 
-    /// <summary>Drops all that passes between this node and another one, or lets it pass again.</summary>
+    /// <summary>Drops all traffic between this node and another, or restores it.</summary>
     public async Task CutAsync(TestNode other, bool isCut)
     {
         ThrottleMode mode = isCut ? Blackhole.Instance : Unthrottled.Instance;
@@ -94,15 +94,15 @@ public sealed class TestNode
         Assert.True(await transport.ManagementCommand(new SetThrottle(other.Address, ThrottleTransportAdapter.Direction.Both, mode)));
     }
 
-    /// <summary>Nodes that lose each other stay members, and go on where they were when they hear each other again.</summary>
-    private const string Cuttable = """
+    /// <summary>Partitioned nodes stay members and resume when the connection is restored.</summary>
+    private const string PartitionableConfig = """
         akka {
           remote.dot-netty.tcp.applied-adapters = ["trttl"]
           cluster.split-brain-resolver.stable-after = 10m
         }
         """;
 
-    /// <summary>Of an actor system that is a node of the cluster.</summary>
+    /// <summary>Returns the Akka configuration of a cluster node.</summary>
     public static string Configuration(string name, int port) => $$"""
         akka {
           loglevel = {{Environment.GetEnvironmentVariable("HA_TEST_LOGLEVEL") ?? "ERROR"}}
@@ -114,7 +114,7 @@ public sealed class TestNode
           remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{port}} }
           cluster {
             roles = ["ha-node-{{name}}", "ha-intent"]
-            app-version = "{{NodeView.ProtocolVersion}}"
+            app-version = "{{Membership.ProtocolVersion}}"
             {{IntentActor.ReplicatorSettings}}
             downing-provider-class = "HaActors.Actors.Cluster.Downing, HaActors.Actors"
             split-brain-resolver { active-strategy = keep-majority, stable-after = 1s }

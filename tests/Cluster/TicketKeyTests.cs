@@ -20,7 +20,9 @@ public sealed class TicketKeyTests
         Assert.NotEqual(first.Id, cluster["h1"].DataPlane.TicketKeys.Current.Id);
     }
 
-    /// <summary>Real nodes cannot differ in this. Here h1 and h3 show when keys would have arrived, and offer theirs to h2.</summary>
+    /// <summary>
+    /// Real nodes cannot differ in this setting. Here h1 and h3 show when keys would have arrived, and offer theirs to h2.
+    /// </summary>
     [Fact]
     public async Task Node_without_an_authenticated_cluster_neither_sends_nor_accepts_keys()
     {

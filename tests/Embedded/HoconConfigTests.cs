@@ -2,7 +2,7 @@ using Hocon;
 
 namespace HaActors.Embedded.Tests;
 
-/// <summary>The getters, errors and merging that the configuration reader relies on, of the package as well.</summary>
+/// <summary>The getters, errors and merging that the configuration reader relies on. The Hocon package must behave the same.</summary>
 public sealed class HoconConfigTests
 {
     [Theory]
@@ -92,7 +92,7 @@ public sealed class HoconConfigTests
     }
 
     [Fact]
-    public void Fallback_gives_what_is_missing()
+    public void Fallback_supplies_missing_values()
     {
         var config = HoconConfigurationFactory.ParseString("a { b = 1, c = 2 }")
             .WithFallback(HoconConfigurationFactory.ParseString("a { b = 9, z = 3 }, y = 4"));
@@ -130,7 +130,7 @@ public sealed class HoconConfigTests
     [InlineData("\"1\"", HoconType.String)]
     [InlineData("5s", HoconType.String)]
     [InlineData("null", HoconType.String)]
-    public void Value_knows_its_type(string text, HoconType expected) =>
+    public void Value_reports_its_type(string text, HoconType expected) =>
         Assert.Equal(expected, HoconConfigurationFactory.ParseString($"a = {text}").GetValue("a").Type);
 
     [Fact]

@@ -2,7 +2,7 @@ using Hocon;
 
 namespace HaActors.Embedded.Tests;
 
-/// <summary>Includes through the callback, as the package reads them too.</summary>
+/// <summary>Includes through the callback. The Hocon package must behave the same.</summary>
 public sealed class HoconIncludeTests
 {
     private static Config Parse(string text, params (string Name, string Text)[] files) =>
@@ -16,19 +16,19 @@ public sealed class HoconIncludeTests
     [InlineData("include required(file(\"x.conf\"))", HoconCallbackType.File)]
     [InlineData("include url(\"x.conf\")", HoconCallbackType.Url)]
     [InlineData("include classpath(\"x.conf\")", HoconCallbackType.Resource)]
-    public void Include_asks_the_callback_by_kind_and_name(string statement, HoconCallbackType expected)
+    public void Include_invokes_the_callback_with_kind_and_name(string statement, HoconCallbackType expected)
     {
-        var asked = new List<(HoconCallbackType, string)>();
+        var calls = new List<(HoconCallbackType, string)>();
         var config = HoconConfigurationFactory.ParseString(statement, (kind, name) =>
         {
-            asked.Add((kind, name));
+            calls.Add((kind, name));
             return Task.FromResult("a = 1");
         });
-        Assert.Equal([(expected, "x.conf")], asked);
+        Assert.Equal([(expected, "x.conf")], calls);
         Assert.Equal(1, config.GetInt("a"));
     }
 
-    /// <summary>A key that stands in both is not tested: Hocon 2.0.4 lets the included one win even over a later one.</summary>
+    /// <summary>A key set in both files is not tested: in Hocon 2.0.4 the included value wins even over a later one.</summary>
     [Fact]
     public void Include_adds_its_keys_to_those_beside_it()
     {

@@ -3,7 +3,7 @@ using Hocon;
 
 namespace HaActors.Embedded.Tests;
 
-/// <summary>What the stand-in does better than Hocon 2.0.4, or must do because configuration may be hostile.</summary>
+/// <summary>Cases where the stand-in improves on Hocon 2.0.4, or must withstand a hostile configuration.</summary>
 public sealed class HoconStandInTests
 {
     private static HoconParserException Fails(string text, HoconIncludeCallbackAsync? include = null) =>
@@ -24,7 +24,7 @@ public sealed class HoconStandInTests
     [InlineData("a = ${b", 1, 5, "'${' is not closed")]
     [InlineData("x = 1\ny = ${nope}", 2, 5, "${nope}")]
     [InlineData("a = {b = 1} 5", 1, 5, "can't be joined")]
-    public void Error_points_at_the_place_and_names_the_cause(string text, int line, int column, string cause)
+    public void Error_has_the_position_and_the_cause(string text, int line, int column, string cause)
     {
         var error = Fails(text);
         Assert.Equal((line, column), (error.LineNumber, error.LinePosition));
@@ -61,14 +61,14 @@ public sealed class HoconStandInTests
     [InlineData("a=[", "]")]
     [InlineData("a{", "}")]
     [InlineData("a.", "b=1")]
-    public void Deep_nesting_is_refused_before_the_stack_ends(string open, string close) =>
+    public void Deep_nesting_is_rejected_before_the_stack_overflows(string open, string close) =>
         Fails(string.Concat(Enumerable.Repeat(open, 100_000)) + close);
 
     [Theory]
     [InlineData("${x}${x}")]
     [InlineData("[${x}, ${x}]")]
     [InlineData("{ l = ${x}, r = ${x} }")]
-    public void Growth_by_substitution_is_refused_before_memory_ends(string doubling)
+    public void Growth_by_substitution_is_rejected_before_memory_runs_out(string doubling)
     {
         var text = new StringBuilder("v0 = [0]\n");
         for (var i = 1; i <= 60; i++)
@@ -84,7 +84,7 @@ public sealed class HoconStandInTests
     }
 
     [Fact]
-    public void Blanks_beside_a_substitution_are_kept() =>
+    public void Spaces_around_a_substitution_are_kept() =>
         Assert.Equal("1 and 1", HoconConfigurationFactory.ParseString("a = ${b} and ${b}, b = 1").GetString("a"));
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class HoconStandInTests
     }
 
     [Fact]
-    public void Random_text_is_read_or_refused_but_nothing_else()
+    public void Random_text_parses_or_throws_only_HoconParserException()
     {
         var random = new Random(1);
         const string alphabet = "ab{}[]=:,.\"$?+#/ \n\\1inclurqed()";

@@ -2,7 +2,7 @@ using Hocon;
 
 namespace HaActors.Embedded.Tests;
 
-/// <summary>What the product writes in HOCON and how it must be read, by the package as well.</summary>
+/// <summary>The HOCON syntax that the product uses. The Hocon package must read it the same way.</summary>
 public sealed class HoconSyntaxTests
 {
     [Theory]
@@ -86,7 +86,7 @@ public sealed class HoconSyntaxTests
     public void Error_has_the_line(string text, int line)
     {
         var error = Assert.Throws<HoconParserException>(() => HoconConfigurationFactory.ParseString(text));
-        // The stand-in points at what was opened and not closed, the package at the end of the text.
+        // The stand-in reports the unclosed opening token; the package reports the end of the text.
         Assert.InRange(error.LineNumber, 1, line);
     }
 

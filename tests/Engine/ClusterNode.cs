@@ -4,13 +4,13 @@ using Akka.Configuration;
 
 namespace HaActors.Engine.Tests;
 
-/// <summary>An actor system that takes part in a cluster of this process, and what it was told about that cluster.</summary>
+/// <summary>An actor system in an in-process cluster, with the cluster events that it has received.</summary>
 internal sealed class ClusterNode : IAsyncDisposable
 {
     public const string SystemName = "test";
 
-    /// <summary>Short turns, so that a test takes seconds; the pause is long enough for a busy build machine.</summary>
-    private const string QuickTurns = """
+    /// <summary>Short intervals, so that a test takes seconds. The heartbeat pause is long enough for a busy build machine.</summary>
+    private const string FastTimings = """
         akka {
           loglevel = OFF
           stdout-loglevel = OFF
@@ -47,11 +47,13 @@ internal sealed class ClusterNode : IAsyncDisposable
 
     public Address Address => Cluster.SelfAddress;
 
-    /// <param name="config">HOCON that overrides the quick turns.</param>
+    /// <param name="config">HOCON that overrides the short intervals.</param>
     public static ClusterNode Start(string config = "") =>
-        new(ActorSystem.Create(SystemName, ConfigurationFactory.ParseString(config).WithFallback(ConfigurationFactory.ParseString(QuickTurns))));
+        new(ActorSystem.Create(SystemName, ConfigurationFactory.ParseString(config).WithFallback(ConfigurationFactory.ParseString(FastTimings))));
 
-    /// <summary>Starts so many nodes, the first of which founds a cluster that the others join; returns when all see all up.</summary>
+    /// <summary>
+    /// Starts the nodes. The first forms a cluster and the others join it. Returns when every node sees all members as up.
+    /// </summary>
     public static async Task<ClusterNode[]> StartCluster(int count, string config = "")
     {
         var nodes = Enumerable.Range(0, count).Select(_ => Start(config)).ToArray();
@@ -59,27 +61,27 @@ internal sealed class ClusterNode : IAsyncDisposable
         return nodes;
     }
 
-    /// <summary>Makes one cluster of nodes that are in none; returns when all see all up.</summary>
+    /// <summary>Forms a cluster from nodes that are not in one. Returns when every node sees all members as up.</summary>
     public static async Task Form(params ClusterNode[] nodes)
     {
         foreach (var node in nodes)
             node.Cluster.JoinSeedNodes([nodes[0].Address]);
-        await AllUp(nodes);
+        await AwaitAllUp(nodes);
     }
 
-    public static async Task AllUp(params ClusterNode[] nodes)
+    public static async Task AwaitAllUp(params ClusterNode[] nodes)
     {
         foreach (var node in nodes)
         {
             foreach (var other in nodes)
-                await node.Events.Saw<ClusterEvent.MemberUp>(e => e.Member.Address.Equals(other.Address));
+                await node.Events.WaitFor<ClusterEvent.MemberUp>(e => e.Member.Address.Equals(other.Address));
         }
     }
 
-    /// <summary>The cluster as of the last event that <see cref="Events"/> could have seen.</summary>
+    /// <summary>The cluster state as of the last event that <see cref="Events"/> could have received.</summary>
     public Task<ClusterEvent.CurrentClusterState> State() => EventLog.Snapshot(System, Cluster);
 
-    /// <summary>Ends the node as a crash would: no leaving, no goodbye.</summary>
+    /// <summary>Stops the node as a crash would, without leaving the cluster.</summary>
     public Task Crash() => System.Terminate().WaitAsync(TimeSpan.FromSeconds(30));
 
     public async ValueTask DisposeAsync() => await Crash();

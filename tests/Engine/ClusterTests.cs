@@ -4,13 +4,16 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Engine.Tests;
 
-/// <summary>Who founds a cluster, who comes back to it and how a member goes: what the order of joining and each new actor system of a node build on.</summary>
+/// <summary>
+/// Akka's behaviour when a cluster forms, a node rejoins and a member leaves. The join logic and the restart of a node's actor system rely
+/// on it.
+/// </summary>
 public sealed class ClusterTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task Only_the_first_seed_node_founds_a_cluster()
+    public async Task Only_the_first_seed_node_forms_a_cluster()
     {
         var absent = $"akka.tcp://{ClusterNode.SystemName}@127.0.0.1:{TestPorts.Next()}";
         var port = TestPorts.Next();
@@ -37,13 +40,13 @@ public sealed class ClusterTests
         await using var again = ClusterNode.Start($"akka.remote.dot-netty.tcp.port = {port}");
         again.Cluster.JoinSeedNodes(seeds);
 
-        await again.Events.Saw<ClusterEvent.MemberUp>(e => e.Member.UniqueAddress == second.Cluster.SelfUniqueAddress);
-        await second.Events.Saw<ClusterEvent.MemberUp>(e => e.Member.UniqueAddress == again.Cluster.SelfUniqueAddress);
+        await again.Events.WaitFor<ClusterEvent.MemberUp>(e => e.Member.UniqueAddress == second.Cluster.SelfUniqueAddress);
+        await second.Events.WaitFor<ClusterEvent.MemberUp>(e => e.Member.UniqueAddress == again.Cluster.SelfUniqueAddress);
     }
 
     /// <summary>The host then starts a new actor system in the same process.</summary>
     [Fact]
-    public async Task Member_that_is_downed_though_alive_ends_its_actor_system()
+    public async Task Live_member_that_is_downed_terminates_its_actor_system()
     {
         var nodes = await ClusterNode.StartCluster(2);
         await using var stays = nodes[0];
@@ -51,22 +54,22 @@ public sealed class ClusterTests
 
         stays.Cluster.Down(downed.Address);
 
-        await downed.System.WhenTerminated.WaitAsync(Patience);
-        await stays.Events.Saw<ClusterEvent.MemberRemoved>(e => e.Member.Address.Equals(downed.Address));
+        await downed.System.WhenTerminated.WaitAsync(TestTimeout);
+        await stays.Events.WaitFor<ClusterEvent.MemberRemoved>(e => e.Member.Address.Equals(downed.Address));
     }
 
-    /// <summary>Exiting, not down: the others need not wait until they miss its heartbeats.</summary>
+    /// <summary>The member is Exiting, not Down, so its peers need not wait for missed heartbeats.</summary>
     [Fact]
     public async Task Coordinated_shutdown_leaves_the_cluster_first()
     {
-        // A leader's last word may be lost with its connections, so the leaver is the other one.
+        // A leader's last message may be lost when its connections close, so the other node leaves.
         var nodes = (await ClusterNode.StartCluster(2)).OrderBy(node => node.Address, Member.AddressOrdering).ToArray();
         await using var stays = nodes[0];
         await using var leaver = nodes[1];
 
-        await CoordinatedShutdown.Get(leaver.System).Run(CoordinatedShutdown.UnknownReason.Instance).WaitAsync(Patience);
+        await CoordinatedShutdown.Get(leaver.System).Run(CoordinatedShutdown.UnknownReason.Instance).WaitAsync(TestTimeout);
 
-        var removed = await stays.Events.Saw<ClusterEvent.MemberRemoved>(e => e.Member.Address.Equals(leaver.Address));
+        var removed = await stays.Events.WaitFor<ClusterEvent.MemberRemoved>(e => e.Member.Address.Equals(leaver.Address));
         Assert.Equal(MemberStatus.Exiting, removed.PreviousStatus);
     }
 }

@@ -3,10 +3,10 @@ using Akka.Cluster;
 
 namespace HaActors.Engine.Tests;
 
-/// <summary>Records what one subscriber of a cluster is told, in order, and lets a test wait for it. Safe from any thread.</summary>
+/// <summary>Records the events of one cluster subscription, in order, and lets a test wait for them. Thread-safe.</summary>
 internal sealed class EventLog
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(40);
 
     private readonly Lock _lock = new();
     private readonly List<object> _events = [];
@@ -24,30 +24,30 @@ internal sealed class EventLog
     {
         var log = new EventLog();
         cluster.SendCurrentClusterState(system.ActorOf(Props.Create(() => new Recorder(log))));
-        return log.Saw<ClusterEvent.CurrentClusterState>();
+        return log.WaitFor<ClusterEvent.CurrentClusterState>();
     }
 
-    /// <summary>The first event of that kind that fits, be it past or to come.</summary>
-    public async Task<T> Saw<T>(Func<T, bool>? fits = null)
+    /// <summary>Returns the first matching event, and waits for it if it has not arrived yet.</summary>
+    public async Task<T> WaitFor<T>(Func<T, bool>? predicate = null)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(TestTimeout);
         while (true)
         {
             Task more;
             lock (_lock)
             {
-                if (_events.OfType<T>().Where(e => fits is null || fits(e)).Take(1).ToList() is [var found])
+                if (_events.OfType<T>().Where(e => predicate is null || predicate(e)).Take(1).ToList() is [var found])
                     return found;
                 more = _more.Task;
             }
             try
             {
-                await more.WaitAsync(patience.Token);
+                await more.WaitAsync(timeout.Token);
             }
             catch (OperationCanceledException)
             {
                 lock (_lock)
-                    throw new TimeoutException($"no such {typeof(T).Name} within {Patience}; there was: {string.Join("; ", _events)}");
+                    throw new TimeoutException($"no such {typeof(T).Name} within {TestTimeout}; there was: {string.Join("; ", _events)}");
             }
         }
     }

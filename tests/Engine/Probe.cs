@@ -3,11 +3,11 @@ using Akka.Actor;
 
 namespace HaActors.Engine.Tests;
 
-/// <summary>An actor that keeps what it is told, and the test's view of it.</summary>
+/// <summary>A test probe: an actor that records the messages it receives, with assertions on them.</summary>
 internal sealed class Probe
 {
     /// <summary>Long enough for a busy machine; a test that passes does not wait for it.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Channel<(object Message, IActorRef Sender)> _received = Channel.CreateUnbounded<(object, IActorRef)>();
 
@@ -21,13 +21,13 @@ internal sealed class Probe
 
     public IActorRef LastSender { get; private set; } = ActorRefs.Nobody;
 
-    /// <summary>Makes the probe watch an actor, and waits until it does.</summary>
-    public async Task Watch(IActorRef subject) => await Ref.Ask<string>(new WatchThis(subject), Patience);
+    /// <summary>Makes the probe watch an actor, and waits until the watch is registered.</summary>
+    public async Task Watch(IActorRef subject) => await Ref.Ask<string>(new WatchThis(subject), TestTimeout);
 
-    /// <summary>The next message; it must be of the type.</summary>
+    /// <summary>Returns the next message and asserts its type.</summary>
     public async Task<T> Expect<T>()
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(TestTimeout);
         object message;
         try
         {
@@ -35,7 +35,7 @@ internal sealed class Probe
         }
         catch (OperationCanceledException)
         {
-            throw new TimeoutException($"no {typeof(T).Name} within {Patience}");
+            throw new TimeoutException($"no {typeof(T).Name} within {TestTimeout}");
         }
         return Assert.IsType<T>(message, exactMatch: false);
     }
@@ -48,7 +48,7 @@ internal sealed class Probe
             await Expect(each);
     }
 
-    /// <summary>Fails if a message came before this one, which the probe gets now.</summary>
+    /// <summary>Sends the marker to the probe and fails if another message arrived before it.</summary>
     public async Task ExpectNothingBefore(string marker)
     {
         Ref.Tell(marker, ActorRefs.NoSender);

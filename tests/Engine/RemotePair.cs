@@ -32,11 +32,11 @@ internal sealed class RemotePair : IAsyncDisposable
 
     /// <summary>The reference that the other system uses for an actor of <paramref name="home"/>.</summary>
     public static Task<IActorRef> Resolve(ActorSystem from, ActorSystem home, string path) =>
-        from.ActorSelection($"{AddressOf(home)}{path}").ResolveOne(Probe.Patience);
+        from.ActorSelection($"{AddressOf(home)}{path}").ResolveOne(Probe.TestTimeout);
 
     public async ValueTask DisposeAsync()
     {
-        await A.Terminate().WaitAsync(Probe.Patience);
-        await B.Terminate().WaitAsync(Probe.Patience);
+        await A.Terminate().WaitAsync(Probe.TestTimeout);
+        await B.Terminate().WaitAsync(Probe.TestTimeout);
     }
 }

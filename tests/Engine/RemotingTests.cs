@@ -3,12 +3,12 @@ using Akka.Actor;
 
 namespace HaActors.Engine.Tests;
 
-/// <summary>What fits between two nodes, and what strangers on the cluster port can do.</summary>
+/// <summary>Message size limits between nodes, and the effect of unauthenticated clients on the cluster port.</summary>
 public sealed class RemotingTests
 {
-    /// <summary>The product packs plans and reports from 100 kB on, and sends tables in pieces below that.</summary>
+    /// <summary>The product compresses plans and reports of 100 kB or more, and sends tables in chunks below that size.</summary>
     [Fact]
-    public async Task Message_of_120_kB_arrives_and_a_larger_one_costs_only_itself()
+    public async Task Message_of_120_kB_arrives_and_an_oversized_one_does_not_affect_later_ones()
     {
         await using var pair = new RemotePair();
         var receiver = new Probe(pair.B, "receiver");
@@ -27,18 +27,18 @@ public sealed class RemotingTests
     [InlineData("ffffffffffffffffffffffffffffffff")]       // a length of 4 GiB, or of -1
     [InlineData("00000000")]                               // a frame without content
     [InlineData("")]
-    public async Task Stranger_on_the_port_does_not_disturb_the_peers(string hex)
+    public async Task Invalid_clients_on_the_port_do_not_disturb_the_peers(string hex)
     {
         await using var pair = new RemotePair();
-        var strangers = new List<TcpClient>();
+        var clients = new List<TcpClient>();
         try
         {
             for (var i = 0; i < 50; i++)
             {
-                var stranger = new TcpClient();
-                strangers.Add(stranger);
-                await stranger.ConnectAsync("127.0.0.1", RemotePair.AddressOf(pair.B).Port!.Value);
-                await stranger.GetStream().WriteAsync(Convert.FromHexString(hex));
+                var client = new TcpClient();
+                clients.Add(client);
+                await client.ConnectAsync("127.0.0.1", RemotePair.AddressOf(pair.B).Port!.Value);
+                await client.GetStream().WriteAsync(Convert.FromHexString(hex));
             }
 
             var probe = new Probe(pair.B, "served");
@@ -47,7 +47,7 @@ public sealed class RemotingTests
         }
         finally
         {
-            strangers.ForEach(stranger => stranger.Dispose());
+            clients.ForEach(client => client.Dispose());
         }
     }
 }

@@ -3,7 +3,7 @@ using Akka.Configuration;
 
 namespace HaActors.Engine.Tests;
 
-/// <summary>Actors of the product cancel a timer and take it that its message does not come any more.</summary>
+/// <summary>The product's actors assume that a cancelled timer's message is never delivered.</summary>
 public sealed class TimerTests
 {
     [Fact]
@@ -11,7 +11,7 @@ public sealed class TimerTests
     {
         using var system = ActorSystem.Create("timers", ConfigurationFactory.ParseString("akka { loglevel = OFF, stdout-loglevel = OFF }"));
         var probe = new Probe(system);
-        var actor = system.ActorOf(Props.Create(() => new Hesitant(probe.Ref)));
+        var actor = system.ActorOf(Props.Create(() => new CancellingActor(probe.Ref)));
 
         actor.Tell(new StartAndCancel());
         actor.Tell("end");
@@ -21,14 +21,14 @@ public sealed class TimerTests
 
     private sealed record StartAndCancel;
 
-    private sealed class Hesitant : ReceiveActor, IWithTimers
+    private sealed class CancellingActor : ReceiveActor, IWithTimers
     {
-        public Hesitant(IActorRef to)
+        public CancellingActor(IActorRef to)
         {
             Receive<StartAndCancel>(_ =>
             {
                 Timers.StartSingleTimer("key", "stale", TimeSpan.Zero);
-                // The tick is in the mailbox behind this message by the time that it cancels.
+                // Gives the tick time to reach the mailbox before the timer is cancelled.
                 Thread.Sleep(200);
                 Timers.Cancel("key");
             });

@@ -12,7 +12,7 @@ public sealed class BackoffTests
     }
 
     [Fact]
-    public void Quiet_time_starts_them_again()
+    public void Backoff_resets_after_a_quiet_period()
     {
         var backoff = new Backoff(_time);
         backoff.Next();

@@ -18,7 +18,7 @@ public sealed class BanFileTests : IDisposable
 
         file.Write([]);
         file.Write(bans);
-        await file.WrittenAsync();
+        await file.FlushAsync();
 
         Assert.Equal(bans, file.Read());
     }
@@ -35,7 +35,7 @@ public sealed class BanFileTests : IDisposable
         await raised.Task.WaitAsync(TimeSpan.FromSeconds(20));
         Assert.Equal("state", Assert.Single(problems.Current).Kind);
         Directory.CreateDirectory(folder);
-        await file.WrittenAsync().WaitAsync(TimeSpan.FromSeconds(20));
+        await file.FlushAsync().WaitAsync(TimeSpan.FromSeconds(20));
 
         Assert.Single(file.Read());
         Assert.Empty(problems.Current);
@@ -45,7 +45,7 @@ public sealed class BanFileTests : IDisposable
     [InlineData("haactors-bans 2\n192.0.2.1\t1\t2\tbanned\th1\t\n")]
     [InlineData("haactors-bans 1\n192.0.2.1\t1\n192.0.2.1/24\t1\t2\tbanned\th1\t\n\n")]
     [InlineData("")]
-    public void What_is_no_ban_is_passed_over(string text) => Assert.Empty(new BanFile(_files.Write("bans", text)).Read());
+    public void Invalid_content_is_skipped(string text) => Assert.Empty(new BanFile(_files.Write("bans", text)).Read());
 
     [Fact]
     public void Node_without_a_file_begins_without_bans() => Assert.Empty(new BanFile(Path.Combine(_files.Folder, "none")).Read());

@@ -7,9 +7,9 @@ namespace HaActors.Host.Tests;
 public sealed class CommandLineTests : CommandTest
 {
     [Fact]
-    public void Check_tells_five_mistakes_in_five_lines_and_ends_with_1()
+    public void Check_reports_five_errors_in_five_lines_and_exits_with_1()
     {
-        var file = Files.Write("node.conf", Reading.Node + """
+        var file = Files.Write("node.conf", TestConfig.Node + """
             ha {
               vips {
                 web  { id = 300, addresses = ["10.77.0.101/24"] }
@@ -22,7 +22,7 @@ public sealed class CommandLineTests : CommandTest
               }
             }
             """);
-        Assert.Equal(ExitStatus.BadConfiguration, CheckCommand.Run(file, Reading.Machine, Output, Errors));
+        Assert.Equal(ExitStatus.BadConfiguration, CheckCommand.Run(file, TestConfig.Machine, Output, Errors));
         var lines = Errors.ToString().TrimEnd().Split(Environment.NewLine);
         Assert.Equal(
             [
@@ -37,35 +37,35 @@ public sealed class CommandLineTests : CommandTest
     }
 
     [Fact]
-    public void Check_of_a_good_file_says_so_and_ends_with_0()
+    public void Check_confirms_a_valid_file_and_exits_with_0()
     {
-        Files.Write("cluster.key", ClusterKey.NewText());
-        Assert.Equal(ExitStatus.Success, CheckCommand.Run(Files.Write("node.conf", Reading.Node), Reading.Machine, Output, Errors));
+        Files.Write("cluster.key", ClusterKey.GenerateFileText());
+        Assert.Equal(ExitStatus.Success, CheckCommand.Run(Files.Write("node.conf", TestConfig.Node), TestConfig.Machine, Output, Errors));
         Assert.Empty(Errors.ToString());
         Assert.EndsWith("node.conf is good: 0 VIPs, 0 frontends, 0 backends", Output.ToString().TrimEnd());
     }
 
     [Fact]
-    public void Check_tells_of_a_cluster_that_everybody_can_join()
+    public void Check_warns_about_an_unauthenticated_cluster()
     {
-        Assert.Equal(ExitStatus.Success, CheckCommand.Run(Files.Write("node.conf", Reading.Node), Reading.Machine, Output, Errors));
+        Assert.Equal(ExitStatus.Success, CheckCommand.Run(Files.Write("node.conf", TestConfig.Node), TestConfig.Machine, Output, Errors));
         Assert.StartsWith("note: whoever reaches 10.77.0.11:4053 can join this cluster", Errors.ToString());
     }
 
     [Fact]
-    public void Check_says_what_it_could_not_compare()
+    public void Check_notes_an_interface_that_does_not_exist()
     {
         var file = Files.Write("node.conf", "ha.node { interface = wlan7, address = 10.9.0.1 }");
-        Assert.Equal(ExitStatus.Success, CheckCommand.Run(file, Reading.Machine, Output, Errors));
+        Assert.Equal(ExitStatus.Success, CheckCommand.Run(file, TestConfig.Machine, Output, Errors));
         Assert.Contains("note: there is no interface wlan7", Errors.ToString());
     }
 
     [Fact]
     public void Check_notes_programs_that_this_machine_cannot_run()
     {
-        Files.Write("cluster.key", ClusterKey.NewText());
+        Files.Write("cluster.key", ClusterKey.GenerateFileText());
         var plain = Files.Write("plain.sh", "#!/bin/sh");
-        var file = Files.Write("node.conf", Reading.Node + $$"""
+        var file = Files.Write("node.conf", TestConfig.Node + $$"""
             ha.node.script-user = nobody
             ha.vips.web { id = 51, addresses = ["10.77.0.101/24"], notify-master = /no/master }
             ha.track.t { type = script, command = /usr/local/bin/chekc.sh }
@@ -77,7 +77,7 @@ public sealed class CommandLineTests : CommandTest
               servers.s { address = "10.77.0.12:80", check { command = /no/own } }
             }
             """);
-        Assert.Equal(ExitStatus.Success, CheckCommand.Run(file, Reading.Machine, Output, Errors));
+        Assert.Equal(ExitStatus.Success, CheckCommand.Run(file, TestConfig.Machine, Output, Errors));
         Assert.Equal(
             [
                 "note: ha.vips.web.notify-master = /no/master: there is no such program on this machine",
@@ -96,7 +96,7 @@ public sealed class CommandLineTests : CommandTest
     [InlineData("check", "--config")]
     [InlineData("node", "--konfig", "x")]
     [InlineData("import", "--nginx", "x")]
-    public void Wrong_usage_ends_with_2(params string[] args)
+    public void Wrong_usage_exits_with_2(params string[] args)
     {
         Assert.Equal(ExitStatus.Usage, HostCommands.Run(args, Output, Errors));
         Assert.Contains("haactors --help", Errors.ToString());
@@ -113,7 +113,7 @@ public sealed class CommandLineTests : CommandTest
     [Theory]
     [InlineData("version")]
     [InlineData("--version")]
-    public void Version_tells_what_it_runs_on(string word)
+    public void Version_lists_the_product_and_library_versions(string word)
     {
         Assert.Equal(ExitStatus.Success, HostCommands.Run([word], Output, Errors));
         Assert.Matches(@"(?m)^engine: Akka\.NET \d+\.\d+\.\d+$", Output.ToString());
@@ -122,18 +122,18 @@ public sealed class CommandLineTests : CommandTest
     }
 
     [Fact]
-    public void Output_that_cannot_be_written_ends_with_5_and_a_sentence()
+    public void Unwritable_stdout_exits_with_5_and_a_message()
     {
         Assert.Equal(ExitStatus.OutputFailed, HostCommands.Run(["version"], new FullDisk(), Errors));
         Assert.Equal("haactors: cannot write the output: No space left on device", Errors.ToString().TrimEnd());
     }
 
     [Fact]
-    public void Errors_that_cannot_be_written_end_with_5() =>
+    public void Unwritable_stderr_exits_with_5() =>
         Assert.Equal(ExitStatus.OutputFailed, HostCommands.Run(["check", "--config", "/there/is/no/such/file"], Output, new FullDisk()));
 
     [Fact]
-    public void Node_with_a_bad_file_ends_with_1()
+    public void Node_with_an_invalid_file_exits_with_1()
     {
         Assert.Equal(ExitStatus.BadConfiguration, NodeCommand.Run(ConfigSource.File(Files.Write("node.conf", "ha.node.weight = x")), Errors));
     }

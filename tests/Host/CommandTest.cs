@@ -2,7 +2,7 @@ using HaActors.Host.Tests.Config;
 
 namespace HaActors.Host.Tests;
 
-/// <summary>Files that a command reads or makes, and what it says.</summary>
+/// <summary>Provides temporary files for a command and captures its output.</summary>
 public abstract class CommandTest : IDisposable
 {
     private protected TempFiles Files { get; } = new();

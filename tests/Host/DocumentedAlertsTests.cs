@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Host.Tests;
 
-/// <summary>The tables of the manual and the file that Prometheus reads say the same.</summary>
+/// <summary>Verifies that the alert tables in the manual match the Prometheus rules file.</summary>
 public sealed partial class DocumentedAlertsTests
 {
     [Fact]

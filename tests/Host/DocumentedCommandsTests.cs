@@ -5,10 +5,12 @@ using HaActors.Host.Tests.Config;
 
 namespace HaActors.Host.Tests;
 
-/// <summary>Shell commands that the manual recommends take what strangers say as a text, whatever it is.</summary>
+/// <summary>Verifies that the shell commands recommended in the manual treat untrusted input as plain text.</summary>
 public sealed partial class DocumentedCommandsTests : IDisposable
 {
-    /// <summary>What a server may answer a check with. A mailer of GNU mailutils runs lines that begin with a tilde and an exclamation mark.</summary>
+    /// <summary>
+    /// A possible reply of a server to a check. The GNU mailutils mailer executes lines that begin with a tilde and an exclamation mark.
+    /// </summary>
     private const string Hostile = @"~!touch x\n~!touch x\c %s%n $(touch x) `touch x` ""; touch x; ' -s $HOME *";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("haactors-test-");
@@ -19,7 +21,7 @@ public sealed partial class DocumentedCommandsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Mail_holds_what_a_stranger_says_within_one_line(string command)
+    public void Mail_command_keeps_untrusted_text_literal_and_on_one_line(string command)
     {
         var mail = Path.Combine(_folder.FullName, "mail");
         File.WriteAllText(mail, "#!/bin/sh\ncat >body\nfor word; do printf '%s\\n' \"$word\"; done >words\n");
@@ -40,12 +42,12 @@ public sealed partial class DocumentedCommandsTests : IDisposable
         Assert.Equal(["body", "mail", "words"], _folder.GetFiles().Select(file => file.Name).Order());
     }
 
-    /// <summary>What follows /bin/sh -c in the configurations of a page.</summary>
+    /// <summary>The arguments of /bin/sh -c in the configuration examples of a page.</summary>
     private static IEnumerable<string> CommandsOf(string page)
     {
         foreach (var example in Example().Matches(File.ReadAllText(page)).Select(match => match.Groups[1].Value).Where(text => text.Contains("/bin/sh", StringComparison.Ordinal)))
         {
-            var written = Reading.Text(Reading.Node + example).Written.ToDictionary(value => value.Path, value => value.Value);
+            var written = TestConfig.Text(TestConfig.Node + example).Written.ToDictionary(value => value.Path, value => value.Value);
             foreach (var (path, _) in written.Where(value => value.Value == "-c"))
                 yield return written[path.Replace("[1]", "[2]", StringComparison.Ordinal)];
         }

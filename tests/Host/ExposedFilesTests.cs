@@ -7,32 +7,32 @@ namespace HaActors.Host.Tests;
 public sealed class ExposedFilesTests : IDisposable
 {
     private const UnixFileMode OwnersOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode Everybodys = OwnersOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    private const UnixFileMode WorldReadable = OwnersOnly | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _ca = new();
 
-    private string File => Path.Combine(_authority.Folder, "node.conf");
+    private string File => Path.Combine(_ca.Folder, "node.conf");
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose() => _ca.Dispose();
 
     [Fact]
     public void Keys_and_passwords_that_every_account_can_read_are_noted()
     {
-        var issued = _authority.Issue("www");
+        var issued = _ca.Issue("www");
         var key = issued.Certificate + ".key";
         System.IO.File.Copy(issued.Key, key);
         System.IO.File.WriteAllText(File, $$"""
-            {{Reading.Node}}
+            {{TestConfig.Node}}
             ha.frontends.www { bind = "*:443", backend = app, tls.certificates = "{{issued.Certificate}}" }
             ha.backends.app { check { type = redis, password = hunter2 }, servers.s.address = "10.77.0.12:443" }
             """);
 
-        var shared = Path.Combine(_authority.Folder, "cluster.key");
-        System.IO.File.WriteAllText(shared, ClusterKey.NewText());
+        var shared = Path.Combine(_ca.Folder, "cluster.key");
+        System.IO.File.WriteAllText(shared, ClusterKey.GenerateFileText());
 
-        Set(Everybodys, key, File, shared);
-        Assert.Empty(Notes());      // the folder is closed
-        new DirectoryInfo(_authority.Folder).UnixFileMode |= UnixFileMode.OtherExecute;
+        Set(WorldReadable, key, File, shared);
+        Assert.Empty(Notes());      // other accounts cannot enter the folder
+        new DirectoryInfo(_ca.Folder).UnixFileMode |= UnixFileMode.OtherExecute;
         Assert.Equal(
             [
                 $"note: ha.frontends.www.tls.certificates: every account of this machine can read the private key in {key}",
@@ -53,7 +53,7 @@ public sealed class ExposedFilesTests : IDisposable
     private string[] Notes()
     {
         using var errors = new StringWriter();
-        Assert.Equal(ExitStatus.Success, CheckCommand.Run(File, Reading.Machine, TextWriter.Null, errors));
+        Assert.Equal(ExitStatus.Success, CheckCommand.Run(File, TestConfig.Machine, TextWriter.Null, errors));
         return errors.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
     }
 }

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace HaActors.Host.Tests;
 
-/// <summary>Takes nothing, as standard output does when it leads to a file on a full disk.</summary>
+/// <summary>Fails every write, as standard output does when it is redirected to a file on a full disk.</summary>
 internal sealed class FullDisk : TextWriter
 {
     public override Encoding Encoding => Encoding.UTF8;

@@ -2,7 +2,7 @@ using HaActors.Bench.Fuzz;
 
 namespace HaActors.Host.Tests;
 
-/// <summary>The parsers under some of the inputs that <c>./ha bench fuzz</c> makes by the million.</summary>
+/// <summary>Runs the parsers on a sample of the millions of inputs that <c>./ha bench fuzz</c> generates.</summary>
 public sealed class ParserFuzzTests
 {
     private const int Inputs = 10_000;
@@ -13,11 +13,11 @@ public sealed class ParserFuzzTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Parser_neither_fails_nor_hangs_nor_grows(string name)
+    public void Parser_does_not_crash_hang_or_allocate_excessively(string name)
     {
         var fuzzer = new Fuzzer(All.Single(target => target.Name == name), seed: 1);
         var finding = fuzzer.Run(Inputs, isAlone: false);
         Assert.True(finding is null, $"{finding}\nInput: {Convert.ToBase64String(fuzzer.Input)}");
-        Assert.True(fuzzer.Ways > 5, "the inputs do not get beyond the first check");
+        Assert.True(fuzzer.PathCount > 5, "the inputs do not get beyond the first check");
     }
 }

@@ -23,13 +23,13 @@ public sealed class ReloaderTests : IDisposable
     public ReloaderTests()
     {
         _file = _files.Write("node.conf", Start);
-        _reloader = new Reloader(ConfigSource.File(_file), Reading.File(_file), () => Reading.Machine) { Apply = Applied };
+        _reloader = new Reloader(ConfigSource.File(_file), TestConfig.File(_file), () => TestConfig.Machine) { Apply = Applied };
     }
 
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task Changed_file_is_put_in_force_as_the_next_revision()
+    public async Task Changed_file_is_applied_as_the_next_revision()
     {
         Write("ha.backends.app.servers.s1.weight = 60");
         Assert.Equal(
@@ -44,7 +44,7 @@ public sealed class ReloaderTests : IDisposable
     [Theory]
     [InlineData("ha.backends.b.servers", "address = \"127.0.0.1:1\"", true)]
     [InlineData("ha.frontends.www.limits", "over = \"src conn-cur 5\", then = reject", false)]
-    public async Task Another_order_of_entries_is_a_change(string path, string entry, bool isOfBackends)
+    public async Task Reordered_entries_count_as_a_change(string path, string entry, bool isOfBackends)
     {
         Task<CommandResult> ReloadAsync(params string[] names)
         {
@@ -87,7 +87,7 @@ public sealed class ReloaderTests : IDisposable
     [InlineData("ha.node.name = h2", "ha.node.name: only a restart can change it", "")]
     [InlineData("ha.cluster.name = other, ha.backends.app.servers.s1.weight = 7", "ha.cluster.name: only a restart can change it", "")]
     [InlineData("ha {", "not HOCON", "")]
-    public async Task Refused_file_changes_nothing_and_says_why(string more, string path, string value)
+    public async Task Rejected_file_changes_nothing_and_reports_the_reason(string more, string path, string value)
     {
         Write(more);
         var result = await _reloader.ReloadAsync();
@@ -100,7 +100,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Port_of_another_process_is_an_obstacle()
+    public async Task Port_used_by_another_process_fails_the_reload()
     {
         using var other = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);
         other.Start();
@@ -161,16 +161,16 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task End_of_former_actors_leaves_the_way_to_their_successors()
+    public async Task Stop_of_previous_actors_does_not_unregister_their_successors()
     {
         ApplySettings former = _ => throw new InvalidOperationException();
-        _reloader.EndOf(former);
+        _reloader.ClearApply(former);
         Write("ha.backends.app.servers.s1.weight = 60");
         Assert.True((await _reloader.ReloadAsync()).Ok);
     }
 
     [Fact]
-    public async Task What_could_not_be_put_in_force_is_told()
+    public async Task Partly_applied_reload_reports_the_failure()
     {
         _reloader.Apply = _ => Task.FromResult(new GuardianMessages.Reconfigured("a port is taken"));
         Write("ha.backends.app.servers.s1.weight = 60");

@@ -13,31 +13,31 @@ public sealed class StartCheckTests
     private static readonly Privileges All = new(ulong.MaxValue, 1024);
     private static readonly Privileges None = new(0, 1024);
 
-    /// <summary>The loopback interface stands for a real one: its address can be bound anywhere.</summary>
+    /// <summary>Loopback stands in for a real interface, because its address can be bound on any machine.</summary>
     private static readonly Interfaces Loopback = new(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty
         .Add("eth0", [new IpPrefix(IPAddress.Loopback, 8)]));
 
     private static HostSettings Settings(string text)
     {
-        var good = Reading.Good(Reading.Node + Reading.App + text);
+        var good = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + text);
         return good with { Services = good.Services with { Node = good.Services.Node with { Address = IPAddress.Loopback } } };
     }
 
     private static string FreePorts() => $"ha.cluster.port = {TestPorts.Next()}\nha.admin.pbm.port = {TestPorts.Next()}\n";
 
     [Fact]
-    public void Nothing_in_the_way_is_no_obstacle()
+    public void Check_passes_with_free_ports_and_all_privileges()
     {
-        Assert.Empty(StartCheck.Obstacles(Settings(FreePorts()), Loopback, All));
+        Assert.Empty(StartCheck.FindErrors(Settings(FreePorts()), Loopback, All));
     }
 
     [Fact]
     public void Missing_interface_is_named_with_those_that_exist()
     {
-        // That of a VIP is none: the VIP waits for it.
+        // A missing VIP interface does not prevent the start: the VIP waits for it.
         var settings = Settings(FreePorts() + "ha.vips.web { id = 1, interface = eth8, addresses = [\"10.1.0.101/24\"] }");
         settings = settings with { Services = settings.Services with { Node = settings.Services.Node with { Interface = "eth7" } } };
-        Assert.Equal("there is no interface eth7 on this machine; it has eth0", Assert.Single(StartCheck.Obstacles(settings, Loopback, All)));
+        Assert.Equal("there is no interface eth7 on this machine; it has eth0", Assert.Single(StartCheck.FindErrors(settings, Loopback, All)));
     }
 
     [Theory]
@@ -48,8 +48,8 @@ public sealed class StartCheckTests
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
         var endpoint = (IPEndPoint)other.LocalEndpoint;
-        var sentence = Assert.Single(StartCheck.Obstacles(Settings(FreePorts() + line + endpoint.Port), Loopback, All));
-        Assert.Equal($"cannot listen on {endpoint} ({key}): another process listens there", sentence);
+        var message = Assert.Single(StartCheck.FindErrors(Settings(FreePorts() + line + endpoint.Port), Loopback, All));
+        Assert.Equal($"cannot listen on {endpoint} ({key}): another process listens there", message);
     }
 
     [Fact]
@@ -59,8 +59,8 @@ public sealed class StartCheckTests
             ha.vips.web { id = 1, addresses = ["10.77.0.101/24"] }
             ha.frontends.www { bind = "*:80", backend = app }
             """);
-        var sentences = None.Missing(settings).ToArray();
-        Assert.Equal(["CAP_NET_ADMIN", "CAP_NET_RAW", "CAP_NET_BIND_SERVICE"], sentences.Select(s => s.Split(' ', ':')[2]));
+        var messages = None.Missing(settings).ToArray();
+        Assert.Equal(["CAP_NET_ADMIN", "CAP_NET_RAW", "CAP_NET_BIND_SERVICE"], messages.Select(s => s.Split(' ', ':')[2]));
         Assert.Empty(All.Missing(settings));
     }
 

@@ -4,10 +4,10 @@ namespace HaActors.Host.Tests;
 
 public sealed class StopSignalsTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Usr1_asks_for_new_log_files_and_for_no_reload()
+    public async Task Usr1_reopens_the_log_files_without_a_reload()
     {
         using var signals = new StopSignals();
         using var reopened = new SemaphoreSlim(0);
@@ -15,11 +15,11 @@ public sealed class StopSignalsTests
         signals.ReopenRequested += () => reopened.Release();
         signals.ReloadRequested += () => Interlocked.Increment(ref reloads);
 
-        // Twice: by the second time, whatever else the first one does is done.
+        // Signals twice, so that any other effect of the first signal is complete when the second is handled.
         for (var i = 0; i < 2; i++)
         {
             Raise();
-            Assert.True(await reopened.WaitAsync(Patience));
+            Assert.True(await reopened.WaitAsync(TestTimeout));
         }
 
         Assert.Equal(0, reloads);

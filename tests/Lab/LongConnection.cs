@@ -5,10 +5,10 @@ using HaActors.Lab.Measure;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>A connection that a client opens and does not use until the end; the server waits for its request.</summary>
+/// <summary>A client connection that stays idle with an incomplete request, so the server keeps waiting.</summary>
 internal sealed class LongConnection
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ReceiveTimeout = TimeSpan.FromSeconds(60);
 
     private readonly Socket _socket;
 
@@ -17,7 +17,7 @@ internal sealed class LongConnection
         Socket? socket = null;
         NamespaceThread.Start(host, () =>
         {
-            socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)Patience.TotalMilliseconds };
+            socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)ReceiveTimeout.TotalMilliseconds };
             socket.Connect(IPAddress.Parse(address), port);
             socket.Send("GET / HT"u8);
         }).Join();
@@ -31,8 +31,8 @@ internal sealed class LongConnection
     /// <summary>Neither closed nor reset.</summary>
     public bool IsAlive() => !_socket.Poll(TimeSpan.Zero, SelectMode.SelectRead);
 
-    /// <summary>Waits for its end by RST.</summary>
-    public bool IsReset()
+    /// <summary>Waits until the connection ends and returns true if it was reset.</summary>
+    public bool WaitForReset()
     {
         try
         {
@@ -45,17 +45,17 @@ internal sealed class LongConnection
         }
     }
 
-    /// <summary>Finishes its request; which server answered, null: none did.</summary>
-    public string? End()
+    /// <summary>Completes the request and returns the name of the responding server, or null if none responded.</summary>
+    public string? CompleteRequest()
     {
         using (_socket)
         {
             _socket.Send("TP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n"u8);
-            var answer = new StringBuilder();
+            var response = new StringBuilder();
             var bytes = new byte[1024];
             while (_socket.Receive(bytes) is var got and > 0)
-                answer.Append(Encoding.ASCII.GetString(bytes, 0, got));
-            var text = answer.ToString();
+                response.Append(Encoding.ASCII.GetString(bytes, 0, got));
+            var text = response.ToString();
             return text.StartsWith("HTTP/1.1 200", StringComparison.Ordinal) ? text.Split("\r\n\r\n")[1].Split(':')[0] : null;
         }
     }

@@ -5,15 +5,15 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>The lab's own instruments must be right before what they show is believed.</summary>
+/// <summary>Verifies the lab's own measurement tools.</summary>
 [Collection(LabCollection.Name)]
 public sealed class MeasureTests
 {
     private const string Address = "10.77.0.101";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
-    public void Ping_of_an_address_that_stays_loses_nothing()
+    public void Ping_probe_reports_no_loss_for_a_reachable_address()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
@@ -26,7 +26,7 @@ public sealed class MeasureTests
     }
 
     [SkippableFact]
-    public void Ping_of_an_address_that_is_away_shows_how_long()
+    public void Ping_probe_measures_the_length_of_an_outage()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
@@ -46,11 +46,11 @@ public sealed class MeasureTests
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
-        var watch = ArpWatch.Start("watcher", "10.77.0.2", [Address]);
+        var watch = ArpConflictProbe.Start("watcher", "10.77.0.2", [Address]);
         Thread.Sleep(300);
         Shell.Run("ip", "-n", LabNetwork.Namespace("b"), "addr", "add", $"{Address}/24", "dev", "eth0");
-        // Whenever it is held up itself, it begins anew.
-        LabFixture.Until(() => watch.Seen.Longest >= TimeSpan.FromMilliseconds(300), Patience, "both answer for a while");
+        // The measurement restarts whenever the watcher itself is stalled.
+        LabFixture.Until(() => watch.LongestConflict.Longest >= TimeSpan.FromMilliseconds(300), WaitTimeout, "both answer for a while");
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "del", $"{Address}/24", "dev", "eth0");
         Thread.Sleep(300);
         var (address, longest) = watch.Stop();
@@ -59,11 +59,11 @@ public sealed class MeasureTests
     }
 
     [SkippableFact]
-    public void Arp_watch_takes_a_clean_move_for_what_it_is()
+    public void Arp_watch_reports_no_overlap_for_a_clean_move()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
-        var watch = ArpWatch.Start("watcher", "10.77.0.2", [Address]);
+        var watch = ArpConflictProbe.Start("watcher", "10.77.0.2", [Address]);
         Thread.Sleep(300);
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "del", $"{Address}/24", "dev", "eth0");
         Shell.Run("ip", "-n", LabNetwork.Namespace("b"), "addr", "add", $"{Address}/24", "dev", "eth0");
@@ -72,52 +72,52 @@ public sealed class MeasureTests
     }
 
     [Fact]
-    public void Double_answer_may_last_as_long_as_the_better_nodes_adverts_are_lost()
+    public void Duplicate_reply_bound_grows_while_higher_priority_adverts_are_lost()
     {
-        var table = new AnswerTable(["a", "b"], [(Address, 51)]);
-        table.Sent(51, from: 0, rank: 200, At(0));
-        table.Sent(51, from: 1, rank: 100, At(0));
+        var table = new ArpReplyTracker(["a", "b"], [(Address, 51)]);
+        table.OnAdvertSent(51, from: 0, rank: 200, At(0));
+        table.OnAdvertSent(51, from: 1, rank: 100, At(0));
         for (var ms = 0; ms <= 500; ms += 10)
         {
-            table.Answer(0, 0);
-            table.Answer(0, 1);
+            table.OnReply(0, 0);
+            table.OnReply(0, 1);
             table.EndRound(At(ms), (_, _) => false);
             if (ms == 100)
             {
-                table.Lost(51, from: 0, to: 1, rank: 200, At(ms));
-                table.Lost(52, from: 0, to: 1, rank: 200, At(300));     // another router's
+                table.OnAdvertLost(51, from: 0, to: 1, rank: 200, At(ms));
+                table.OnAdvertLost(52, from: 0, to: 1, rank: 200, At(300));     // another router's
             }
 
-            table.Lost(51, from: 1, to: 0, rank: 100, At(ms));          // would have changed nothing
+            table.OnAdvertLost(51, from: 1, to: 0, rank: 100, At(ms));          // would have changed nothing
         }
 
         table.EndRound(At(510), (_, _) => false);
-        var seen = Assert.Single(table.Take());
-        Assert.Equal((500, 1, 100), (seen.Length.TotalMilliseconds, seen.Lost, seen.Unheard.TotalMilliseconds));
-        Assert.Equal(100 + (4 * 50) + 7, seen.Bound(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(7)).TotalMilliseconds);
+        var seen = Assert.Single(table.TakeConflicts());
+        Assert.Equal((500, 1, 100), (seen.Duration.TotalMilliseconds, seen.LostAdverts, seen.AdvertLossDuration.TotalMilliseconds));
+        Assert.Equal(100 + (4 * 50) + 7, seen.MaxAllowedDuration(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(7)).TotalMilliseconds);
     }
 
     [Theory]
     [InlineData("a", 50, 200)]
     [InlineData("a", 400, 550)]
     [InlineData("c", 400, 200)]
-    public void Double_answer_may_last_as_long_as_a_stranger_in_it_is_held_up(string stranger, int advertEvery, int bound)
+    public void Duplicate_reply_bound_grows_while_an_involved_external_router_is_stalled(string externalRouter, int advertEvery, int bound)
     {
-        var table = new AnswerTable(["a", "b", "c"], [(Address, 51)], stranger);
+        var table = new ArpReplyTracker(["a", "b", "c"], [(Address, 51)], externalRouter);
         for (var ms = 1000; ms <= 1500; ms += 10)
         {
-            table.Answer(0, 0);
-            table.Answer(0, 1);
+            table.OnReply(0, 0);
+            table.OnReply(0, 1);
             table.EndRound(At(ms), (_, _) => false);
             if ((ms - 1000) % advertEvery == 0)
-                table.Sent(51, from: 0, rank: 200, At(ms));
+                table.OnAdvertSent(51, from: 0, rank: 200, At(ms));
         }
 
-        Assert.Equal(bound, Assert.Single(table.Take()).Bound(TimeSpan.FromMilliseconds(50), TimeSpan.Zero).TotalMilliseconds);
+        Assert.Equal(bound, Assert.Single(table.TakeConflicts()).MaxAllowedDuration(TimeSpan.FromMilliseconds(50), TimeSpan.Zero).TotalMilliseconds);
     }
 
     [Fact]
-    public void Carp_adverts_of_one_pace_rank_by_the_lower_address()
+    public void Carp_adverts_with_equal_interval_rank_the_lower_address_higher()
     {
         Assert.True(Rank(0x0a4d000b, 0) > Rank(0x0a4d000c, 0));
         Assert.True(Rank(0x0a4d000c, 0) > Rank(0x0a4d000b, 20));
@@ -133,5 +133,5 @@ public sealed class MeasureTests
 
     private static long At(int milliseconds) => milliseconds * System.Diagnostics.Stopwatch.Frequency / 1000;
 
-    private static void AwaitPings(PingProbe probe) => LabFixture.Until(() => probe.Sent > 200, Patience, "it pings");
+    private static void AwaitPings(PingProbe probe) => LabFixture.Until(() => probe.Sent > 200, WaitTimeout, "it pings");
 }

@@ -4,14 +4,14 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>Debian's tools for HAProxy, and its Prometheus, before a node.</summary>
+/// <summary>Runs Debian's HAProxy tools and Prometheus against a node.</summary>
 public sealed class MonitoringTests
 {
     private const string Host = "a";
     private const string Address = "10.77.0.11";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
-    // docs/monitoring, beside which the programs are built.
+    // docs/monitoring, located relative to the build output.
     private static readonly string Folder = Path.GetFullPath(Path.Combine(Programs.Folder, "..", "..", "docs", "monitoring"));
 
     private static string StatsSocket => Path.Combine(LabNetwork.StateFolder, "admin.sock");
@@ -19,15 +19,15 @@ public sealed class MonitoringTests
     [SkippableFact]
     public void Hatop_shows_the_servers_and_puts_one_into_maintenance()
     {
-        Need("/usr/bin/hatop", "hatop");
+        RequireProgram("/usr/bin/hatop", "hatop");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode();
 
-        // Whatever it types too early is lost, so it types again: back to the first screen, to the command line, an order.
+        // Keys sent too early are lost, so repeat them: go to the first screen, open the command line, enter the command.
         var screen = Path.Combine(LabNetwork.StateFolder, "hatop.screen");
         using var hatop = Start(screen, "sh", "-c",
             $"while sleep 2; do printf '\\0331'; sleep 1; printf 5; sleep 1; printf 'disable server app/s1\\r'; done | TERM=xterm script -qec 'stty rows 40 cols 130; hatop -s {StatsSocket}' /dev/null");
-        LabFixture.Until(() => node.Show("lb").Any(row => row["server"] == "s1" && row["admin"] == "maint"), Patience, "HATop's order is carried out");
+        LabFixture.Until(() => node.Show("lb").Any(row => row["server"] == "s1" && row["admin"] == "maint"), WaitTimeout, "HATop's order is carried out");
         hatop.Kill(entireProcessTree: true);
 
         var seen = File.ReadAllText(screen);
@@ -37,27 +37,27 @@ public sealed class MonitoringTests
     [SkippableFact]
     public void Haproxy_exporter_reads_the_statistics_socket_and_the_page()
     {
-        Need("/usr/bin/prometheus-haproxy-exporter", "prometheus-haproxy-exporter");
+        RequireProgram("/usr/bin/prometheus-haproxy-exporter", "prometheus-haproxy-exporter");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode();
-        foreach (var (port, place) in new[] { (9101, $"unix:{StatsSocket}"), (9102, $"http://127.0.0.1:{LabNode.PagesPort}/haproxy?stats;csv") })
+        foreach (var (port, uri) in new[] { (9101, $"unix:{StatsSocket}"), (9102, $"http://127.0.0.1:{LabNode.PagesPort}/haproxy?stats;csv") })
         {
             using var exporter = Start(
-                Path.Combine(LabNetwork.StateFolder, $"exporter{port}.log"), "prometheus-haproxy-exporter", $"--haproxy.scrape-uri={place}", $"--web.listen-address=127.0.0.1:{port}");
+                Path.Combine(LabNetwork.StateFolder, $"exporter{port}.log"), "prometheus-haproxy-exporter", $"--haproxy.scrape-uri={uri}", $"--web.listen-address=127.0.0.1:{port}");
             LabFixture.Until(
                 () => Curl($"http://127.0.0.1:{port}/metrics") is var page && page.Contains("\nhaproxy_up 1\n", StringComparison.Ordinal)
                     && page.Contains("\nhaproxy_server_up{backend=\"app\",server=\"s1\"} 1\n", StringComparison.Ordinal)
                     && page.Contains("\nhaproxy_exporter_csv_parse_failures_total 0\n", StringComparison.Ordinal),
-                Patience,
-                $"the exporter reads {place}");
+                WaitTimeout,
+                $"the exporter reads {uri}");
             exporter.Kill(entireProcessTree: true);
         }
     }
 
     [SkippableFact]
-    public void Prometheus_answers_every_query_of_the_dashboard()
+    public void Every_dashboard_query_returns_data_from_Prometheus()
     {
-        Need("/usr/bin/prometheus", "prometheus");
+        RequireProgram("/usr/bin/prometheus", "prometheus");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode();
         var config = Path.Combine(LabNetwork.StateFolder, "prometheus.yml");
@@ -79,16 +79,16 @@ public sealed class MonitoringTests
                 missing = [.. missing.Where(query => !HasValue(query))];
                 return missing.Count == 0;
             },
-            Patience,
+            WaitTimeout,
             $"a value for {string.Join('\n', missing)}");
         Assert.DoesNotContain("\"health\":\"err\"", Curl("http://127.0.0.1:9091/api/v1/rules"));
         prometheus.Kill(entireProcessTree: true);
     }
 
     [SkippableFact]
-    public void Alerts_fire_on_what_they_are_for_and_on_nothing_else()
+    public void Alert_rules_pass_their_promtool_tests()
     {
-        Need("/usr/bin/promtool", "prometheus");
+        RequireProgram("/usr/bin/promtool", "prometheus");
         var (status, output, error) = Shell.Try("promtool", "test", "rules", Path.Combine(Folder, "alerts-test.yml"));
         Assert.True(status == 0, output + error);
         Assert.Contains("SUCCESS", output);
@@ -97,7 +97,7 @@ public sealed class MonitoringTests
     [SkippableFact]
     public void Metrics_are_served_by_DNS_name_and_pass_promtool_except_for_the_former_name()
     {
-        Need("/usr/bin/promtool", "prometheus");
+        RequireProgram("/usr/bin/promtool", "prometheus");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode();
         var scrape = $"curl -sf -H 'Host: lb.example' http://127.0.0.1:{LabNode.PagesPort}/metrics";
@@ -106,7 +106,7 @@ public sealed class MonitoringTests
         Assert.Equal("exit 0", Programs.RunIn(Host, ["sh", "-c", check]).Output.Trim());
     }
 
-    private static void Need(string program, string package) => Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
+    private static void RequireProgram(string program, string package) => Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
 
     private static LabNode StartNode()
     {
@@ -122,7 +122,7 @@ public sealed class MonitoringTests
             }
 
             """, node);
-        LabFixture.Until(() => Curl($"http://{Address}/").Length > 0, Patience, "the node serves");
+        LabFixture.Until(() => Curl($"http://{Address}/").Length > 0, WaitTimeout, "the node serves");
         return node;
     }
 
@@ -130,7 +130,7 @@ public sealed class MonitoringTests
 
     private static string Curl(params string[] request) => Programs.RunIn(Host, ["curl", "-s", "-f", "-g", "--max-time", "10", .. request]).Output;
 
-    /// <summary>What the panels ask, as Grafana would with everything chosen.</summary>
+    /// <summary>Returns the panels' queries as Grafana would send them with all variables set to "All".</summary>
     private static IEnumerable<string> Queries()
     {
         using var dashboard = JsonDocument.Parse(File.ReadAllText(Path.Combine(Folder, "dashboard.json")));

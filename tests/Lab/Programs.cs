@@ -2,7 +2,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>The programs that <c>./ha build</c> leaves behind; <c>./ha test</c> builds them first.</summary>
+/// <summary>The programs that <c>./ha build</c> produces; <c>./ha test</c> builds them first.</summary>
 internal static class Programs
 {
     /// <summary>artifacts/bin of this checkout.</summary>
@@ -15,14 +15,14 @@ internal static class Programs
         return File.Exists(path) ? path : throw new InvalidOperationException($"{path} is missing: ./ha test builds it");
     }
 
-    /// <summary>Runs a program inside a host of the lab to its end.</summary>
+    /// <summary>Runs a program on a lab host and waits for it to exit.</summary>
     public static (int Status, string Output, string Error) RunIn(string host, params string[] command) =>
         Shell.Try("ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]);
 
-    /// <summary>What all nodes of a test include.</summary>
+    /// <summary>The configuration file that all nodes of a test include.</summary>
     public static string SharedConfig => Path.Combine(LabNetwork.StateFolder, "cluster.conf");
 
-    /// <summary>Starts nodes that have these settings in common. They end with the lab.</summary>
+    /// <summary>Starts nodes with the given shared settings. They stop with the lab.</summary>
     public static void Start(string settings, params IEnumerable<LabNode> nodes)
     {
         File.WriteAllText(SharedConfig, settings);
@@ -33,7 +33,7 @@ internal static class Programs
         }
     }
 
-    /// <summary>Starts the lab's web server in a host; its answers begin with its name. It ends with the lab.</summary>
+    /// <summary>Starts the lab's web server on a host. Its responses begin with its name, and it stops with the lab.</summary>
     /// <param name="endpoint">ADDRESS:PORT.</param>
     public static void Serve(string host, string name, string endpoint) => Shell.Start(
         Path.Combine(LabNetwork.StateFolder, $"{name}.log"), "ip", "netns", "exec", LabNetwork.Namespace(host), Find("lab"), "serve", name, endpoint).Dispose();

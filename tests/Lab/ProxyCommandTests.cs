@@ -2,20 +2,20 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary><c>haactors proxy</c> as its user runs it.</summary>
+/// <summary>Runs <c>haactors proxy</c> as a user would.</summary>
 public sealed class ProxyCommandTests
 {
     [SkippableFact]
-    public void One_command_serves_a_virtual_address_without_a_file()
+    public void Proxy_command_serves_a_vip_without_a_configuration_file()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.2/24"));
         Programs.Serve("a", "s1", "10.77.0.11:8081");
         Shell.Start(
             Path.Combine(LabNetwork.StateFolder, "proxy.log"),
             "ip", "netns", "exec", LabNetwork.Namespace("a"), Programs.Find("haactors"), "proxy", "--from", ":80", "--to", "10.77.0.11:8081", "--vip", "10.77.0.100/24").Dispose();
-        string[] ask = ["curl", "-s", "--retry", "60", "--retry-connrefused", "--retry-delay", "1", "--connect-timeout", "2"];
-        Assert.StartsWith("s1", Programs.RunIn("client", [.. ask, "--retry-all-errors", "http://10.77.0.100/"]).Output);
+        string[] curl = ["curl", "-s", "--retry", "60", "--retry-connrefused", "--retry-delay", "1", "--connect-timeout", "2"];
+        Assert.StartsWith("s1", Programs.RunIn("client", [.. curl, "--retry-all-errors", "http://10.77.0.100/"]).Output);
         LabFixture.Until(
-            () => Programs.RunIn("a", [.. ask, "http://127.0.0.1:8404/"]).Output.Contains("10.77.0.11:8081", StringComparison.Ordinal), TimeSpan.FromMinutes(1), "the page shows the server");
+            () => Programs.RunIn("a", [.. curl, "http://127.0.0.1:8404/"]).Output.Contains("10.77.0.11:8081", StringComparison.Ordinal), TimeSpan.FromMinutes(1), "the page shows the server");
     }
 }

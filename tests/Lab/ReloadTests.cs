@@ -3,16 +3,16 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>A running node takes a changed configuration in while clients use it.</summary>
+/// <summary>A running node reloads a changed configuration while clients use it.</summary>
 [Collection(LabCollection.Name)]
 public sealed class ReloadTests
 {
     private const string Host = "a";
     private const string Client = "c";
     private const string Address = "10.77.0.11";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    // Each differs from the one before in what its name says.
+    // Each revision is named after what it changes.
     private static readonly (string What, string Text)[] Revisions =
     [
         ("weight", "ha.backends.app.servers.s1.weight = 20"),
@@ -24,7 +24,7 @@ public sealed class ReloadTests
     ];
 
     [SkippableFact]
-    public void Reload_takes_changes_in_without_closing_or_losing_a_connection()
+    public void Reload_applies_changes_without_losing_a_connection()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), (Client, "10.77.0.3/24"));
         Programs.Serve(Host, "s1", $"{Address}:8081");
@@ -35,9 +35,9 @@ public sealed class ReloadTests
         Until(() => node.Show("vip").Any(row => row["owner"] == Host), "the node owns its VIP");
         var since = node.Show("vip").Single()["since"];
         var stream = new LongConnection(Client, Address, 80);
-        var connects = ConnectProbe.Start(Client, Address, 80, Patience);   // slow is not lost
+        var connects = ConnectProbe.Start(Client, Address, 80, WaitTimeout);   // a slow connection does not count as lost
         var pings = PingProbe.Start(Client, ["10.77.0.101"]);
-        var requests = ConnectionCrowd.Start(Client, ["10.77.0.101"], 81, 4, life: null);
+        var requests = ConnectionLoad.Start(Client, ["10.77.0.101"], 81, 4, lifetime: null);
         Until(() => requests.Opened == 4, "mode http serves");
 
         var revision = 1;
@@ -63,7 +63,7 @@ public sealed class ReloadTests
         Until(() => File.Exists(SessionLogFile) && File.ReadAllText(SessionLogFile).Contains(" www app/", StringComparison.Ordinal), "SIGHUP made a new session log, and sessions are in it");
 
         var (connected, answered) = connects.Stop();
-        Assert.NotNull(stream.End());
+        Assert.NotNull(stream.CompleteRequest());
         Assert.Equal((0, 0), (connected.Lost, answered.Lost));
         Assert.True(answered.Sent > 50, $"only {answered.Sent} requests");
         Assert.Equal(0, pings.Stop().Single().Lost);
@@ -93,7 +93,7 @@ public sealed class ReloadTests
         """;
 
     private static void Until(Func<bool> condition, string what) =>
-        Assert.True(SpinWait.SpinUntil(() => condition() || Pause(), Patience), $"within {Patience.TotalSeconds} s: {what}");
+        Assert.True(SpinWait.SpinUntil(() => condition() || Pause(), WaitTimeout), $"within {WaitTimeout.TotalSeconds} s: {what}");
 
     private static bool Pause()
     {

@@ -5,14 +5,14 @@ public sealed class SocketFileTests
     private const string Host = "a";
 
     [SkippableFact]
-    public void Pbm_without_an_address_finds_the_node_of_its_machine()
+    public void Pbm_without_an_address_connects_to_the_local_node()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         var config = Path.GetTempFileName();
-        // Without a port there is no other way in.
+        // With the TCP port disabled, the socket file is the only way to connect.
         File.WriteAllText(config, "ha.node { name = a, interface = eth0, address = 10.77.0.11 }, ha.admin.pbm.host = \"\"\n");
 
-        // `ip netns exec` has mounts of its own, so that the folder is this node's alone.
+        // `ip netns exec` creates a mount namespace, so the folder is private to this node.
         var (status, output, error) = Programs.RunIn(Host, "sh", "-c", $$"""
             mount -t tmpfs -o mode=755 tmpfs /run
             {{Programs.Find("haactors")}} node --config {{config}} >/dev/null & node=$!

@@ -2,7 +2,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>A node that cannot start says why in one sentence, with an exit status other than 0 and no stack trace.</summary>
+/// <summary>A node that cannot start reports the reason in one sentence, with a non-zero exit status and no stack trace.</summary>
 public sealed class StartFailureTests
 {
     private const string Host = "a";
@@ -11,7 +11,7 @@ public sealed class StartFailureTests
     public void Start_without_the_interface_names_it()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
-        var error = FailToStart(Node("ha.node { name = a, interface = eth7, address = 10.77.0.11 }"));
+        var error = FailToStart(NodeConfig("ha.node { name = a, interface = eth7, address = 10.77.0.11 }"));
         Assert.Contains("eth7", error);
     }
 
@@ -20,7 +20,7 @@ public sealed class StartFailureTests
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         Occupy("10.77.0.11:8080");
-        var error = FailToStart(Node(bind: "10.77.0.11:8080"));
+        var error = FailToStart(NodeConfig(bind: "10.77.0.11:8080"));
         Assert.Contains("10.77.0.11:8080", error);
         Assert.Contains("in use", error);
     }
@@ -30,7 +30,7 @@ public sealed class StartFailureTests
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         Occupy("127.0.0.1:9110");
-        Assert.Contains("9110", FailToStart(Node()));
+        Assert.Contains("9110", FailToStart(NodeConfig()));
     }
 
     [SkippableFact]
@@ -38,14 +38,14 @@ public sealed class StartFailureTests
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         Occupy("10.77.0.11:4053");
-        Assert.Contains("4053", FailToStart(Node()));
+        Assert.Contains("4053", FailToStart(NodeConfig()));
     }
 
     [SkippableFact]
-    public void Start_with_an_akka_block_that_akka_refuses_says_what_it_says()
+    public void Start_with_an_invalid_akka_block_reports_the_akka_error()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
-        Assert.Contains("nonsense", FailToStart(Node() + "akka.actor.provider = nonsense"));
+        Assert.Contains("nonsense", FailToStart(NodeConfig() + "akka.actor.provider = nonsense"));
     }
 
     [SkippableTheory]
@@ -55,11 +55,11 @@ public sealed class StartFailureTests
     public void Start_without_a_capability_names_it(string dropped, string named)
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
-        var error = FailToStart(Node(), "setpriv", $"--bounding-set=-{dropped}", $"--inh-caps=-{dropped}", "--");
+        var error = FailToStart(NodeConfig(), "setpriv", $"--bounding-set=-{dropped}", $"--inh-caps=-{dropped}", "--");
         Assert.Contains(named, error);
     }
 
-    private static string Node(string node = "ha.node { name = a, interface = eth0, address = 10.77.0.11 }", string bind = "*:80") => $$"""
+    private static string NodeConfig(string node = "ha.node { name = a, interface = eth0, address = 10.77.0.11 }", string bind = "*:80") => $$"""
         {{node}}
         ha {
           cluster { name = lab, seeds = ["10.77.0.11:4053"] }

@@ -3,14 +3,14 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>A client stays with its server through reloads, the loss of the node that it came through, and that node's return.</summary>
+/// <summary>A client stays on its server across reloads, the failure of the node that served it, and that node's return.</summary>
 public sealed class StickTests
 {
     private const string Client = "c";
     private const string Site = "w";
     private const string SiteAddress = "10.77.0.5";
     private const string Vip = "10.77.0.101";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     [SkippableFact]
     public void Client_stays_with_its_server_whichever_node_serves_it()
@@ -24,34 +24,34 @@ public sealed class StickTests
 
         Until(() => nodes.All(node => node.Show("node").Count(row => row["status"] == "up") == 3), "one cluster");
         Until(() => nodes.All(node => node.Show("lb").Count(row => row["state"] == "up") == 4), "all servers up");
-        Until(() => Ask(Vip) is not null, "the VIP answers");
-        var server = Ask(Vip);
+        Until(() => FetchServerName(Vip) is not null, "the VIP answers");
+        var server = FetchServerName(Vip);
 
         Until(() => nodes.All(node => Table(node).Contains($"\"key\":\"10.77.0.3\",\"server\":\"{server}\"")), $"the entry of {server} on all nodes, which have {string.Join(' ', nodes.Select(Table))}");
-        Assert.All(nodes, node => StaysOn(server, node.Address));
+        Assert.All(nodes, node => AssertSticksTo(server, node.Address));
 
         File.WriteAllText(Programs.SharedConfig, Settings(weight: 50));
         var (status, output, error) = nodes[1].Pbm("config", "reload");
         Assert.True(status == 0, output + error);
-        StaysOn(server, nodes[1].Address);
+        AssertSticksTo(server, nodes[1].Address);
 
         LabNode? owner = null;
         Until(() => (owner = nodes.SingleOrDefault(node => node.Name == nodes[1].Show("vip").SingleOrDefault()?["owner"])) is not null, "an owner after the reload");
         owner!.Kill();
-        Until(() => Ask(Vip) is not null, "the VIP answers without its former owner");
-        StaysOn(server, Vip);
+        Until(() => FetchServerName(Vip) is not null, "the VIP answers without its former owner");
+        AssertSticksTo(server, Vip);
 
         owner.Start();
         Until(() => Table(owner).Contains("10.77.0.3"), "the entry on the node that came back");
         AwaitService(owner);
-        StaysOn(server, owner.Address);
+        AssertSticksTo(server, owner.Address);
         Until(() => nodes.All(node => node.Show("node").Count(row => row["status"] == "up") == 3), "one cluster again");
 
         Assert.Equal(0, owner.Stop());
         owner.Start();
         Until(() => Table(owner).Contains("10.77.0.3"), "the entry after a graceful restart");
         AwaitService(owner);
-        StaysOn(server, owner.Address);
+        AssertSticksTo(server, owner.Address);
         nodes.ForEach(node => node.Kill());
     }
 
@@ -67,23 +67,23 @@ public sealed class StickTests
 
         """;
 
-    private static string? Ask(string address) => ConnectProbe.Fetch(Client, address, 80, LabFixture.AnswerLimit) is { Length: > 1 } body ? body[..2] : null;
+    private static string? FetchServerName(string address) => ConnectProbe.Fetch(Client, address, 80, LabFixture.ResponseTimeout) is { Length: > 1 } body ? body[..2] : null;
 
     private static string Table(LabNode node) => node.Pbm("lb", "table", "-backend", "app", "-o", "json").Output;
 
-    // A client that comes before its server is known to be up is given another one, and stays there.
+    // A client that connects before its server is known to be up is assigned another server and sticks to that one.
     private static void AwaitService(LabNode node)
     {
         Until(() => node.Show("lb").Count(row => row["state"] == "up") == 4, "all servers are up there");
-        Until(() => Ask(node.Address) is not null, "that node serves");
+        Until(() => FetchServerName(node.Address) is not null, "that node serves");
     }
 
-    // By round robin it would come to another server with the next connection.
-    private static void StaysOn(string? server, string address)
+    // Without stickiness, round robin would send the next connection to another server.
+    private static void AssertSticksTo(string? server, string address)
     {
         for (var i = 0; i < 5; i++)
-            Assert.Equal(server, Ask(address));
+            Assert.Equal(server, FetchServerName(address));
     }
 
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, Patience, what);
+    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, WaitTimeout, what);
 }

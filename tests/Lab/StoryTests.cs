@@ -3,24 +3,24 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>The stories that <c>./ha lab</c> and <c>./ha lab two-nodes</c> tell, as tests.</summary>
+/// <summary>Runs the scenarios of <c>./ha lab</c> and <c>./ha lab two-nodes</c> as tests.</summary>
 [Collection(LabCollection.Name)]
 public sealed class StoryTests
 {
     [SkippableFact]
-    public void Three_nodes_story_holds() => Hold(ThreeNodes.Tell, nodes: 3, addresses: 6);
+    public void Three_node_scenario_passes() => AssertScenarioPasses(ThreeNodes.Run, nodes: 3, addresses: 6);
 
     [SkippableFact]
-    public void Two_nodes_story_holds() => Hold(TwoNodes.Tell, TwoNodes.Nodes, TwoNodes.Addresses);
+    public void Two_node_scenario_passes() => AssertScenarioPasses(TwoNodes.Run, TwoNodes.Nodes, TwoNodes.Addresses);
 
-    private static void Hold(Action<StoryTeller, LabSite> tell, int nodes, int addresses)
+    private static void AssertScenarioPasses(Action<ScenarioReporter, LabSite> run, int nodes, int addresses)
     {
-        using var lab = LabFixture.Claim();
+        using var lab = LabFixture.CreateLab();
         Programs.Find("haactors");
-        var story = new StoryTeller { Slack = 10 };
+        var story = new ScenarioReporter { ToleranceFactor = 10 };
         using var site = LabSite.Create(Programs.Folder, nodes, addresses);
-        tell(story, site);
-        Assert.True(story.Broken.Count == 0, string.Join(Environment.NewLine, story.Broken.Concat(site.Nodes.SelectMany(LastLines))));
+        run(story, site);
+        Assert.True(story.Failures.Count == 0, string.Join(Environment.NewLine, story.Failures.Concat(site.Nodes.SelectMany(LastLines))));
     }
 
     private static IEnumerable<string> LastLines(LabNode node) => File.ReadLines(node.Log).TakeLast(40).Select(line => $"{node.Name}: {line}");

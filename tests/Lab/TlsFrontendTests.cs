@@ -3,20 +3,20 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>A frontend with TLS, asked by curl.</summary>
+/// <summary>Tests a TLS frontend with curl.</summary>
 public sealed class TlsFrontendTests
 {
     private const string Host = "a";
     private const string Address = "10.77.0.11";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
     public void Renewed_certificate_serves_after_a_reload_without_a_restart()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("c", "10.77.0.3/24"));
-        using var authority = new TestAuthority();
+        using var authority = new TestCa();
         var bundle = Path.Combine(authority.Folder, "site.bundle");
-        Bundle(bundle, authority.Issue("first", more: "www.test"));
+        Bundle(bundle, authority.Issue("first", extraNames: "www.test"));
         Programs.Serve(Host, "s1", $"{Address}:8081");
         using var node = new LabNode(Host, Address, Programs.Folder);
         Programs.Start($$"""
@@ -27,13 +27,13 @@ public sealed class TlsFrontendTests
             }
 
             """, node);
-        Assert.True(SpinWait.SpinUntil(() => Curl(authority).Status == 0, Patience), $"not served: {Curl(authority).Error}");
+        Assert.True(SpinWait.SpinUntil(() => Curl(authority).Status == 0, WaitTimeout), $"not served: {Curl(authority).Error}");
         Assert.Contains("s1", Curl(authority).Output);
         Assert.Contains("CN=first", Curl(authority).Error);
-        using var strangers = new TestAuthority();
-        Assert.NotEqual(0, Curl(strangers).Status);
+        using var untrustedCa = new TestCa();
+        Assert.NotEqual(0, Curl(untrustedCa).Status);
 
-        Bundle(bundle, authority.Issue("second", more: "www.test"));
+        Bundle(bundle, authority.Issue("second", extraNames: "www.test"));
         var (status, output, error) = node.Pbm("config", "reload");
         Assert.True(status == 0, output + error);
         Assert.Contains("changed: ha.frontends.www.tls.certificates", output);
@@ -47,6 +47,6 @@ public sealed class TlsFrontendTests
     private static void Bundle(string file, IssuedCertificate issued) =>
         File.WriteAllText(file, File.ReadAllText(issued.Certificate) + "\n" + File.ReadAllText(issued.Key) + "\n");
 
-    private static (int Status, string Output, string Error) Curl(TestAuthority authority) => Programs.RunIn(
+    private static (int Status, string Output, string Error) Curl(TestCa authority) => Programs.RunIn(
         "c", "curl", "-sSv", "--max-time", "20", "--cacert", authority.CaFile, "--resolve", $"www.test:443:{Address}", "https://www.test/");
 }

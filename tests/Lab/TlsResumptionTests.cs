@@ -13,7 +13,7 @@ public sealed class TlsResumptionTests
     public void Session_is_resumed_after_a_reload_and_a_failover()
     {
         using var hosts = LabFixture.Hosts(("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("c", "10.77.0.3/24"));
-        using var authority = new TestAuthority();
+        using var authority = new TestCa();
         var issued = authority.Issue("www.test");
         File.Copy(issued.Key, issued.Certificate + ".key");
         Shell.Run(Programs.Find("haactors"), "cluster-key", Path.Combine(LabNetwork.StateFolder, "cluster.key"));

@@ -2,11 +2,13 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>A service begins in the machine's root folder, and a node that is started by hand anywhere.</summary>
+/// <summary>
+/// A node's working directory is the root folder when it runs as a service, and can be any folder when it is started by hand.
+/// </summary>
 public sealed class WorkingDirectoryTests
 {
     [SkippableFact]
-    public void Node_with_pages_neither_watches_folders_nor_obeys_settings_of_other_programs()
+    public void Admin_web_server_watches_no_folders_and_ignores_appsettings_json()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         File.WriteAllText(Path.Combine(LabNetwork.StateFolder, "appsettings.json"), """{ "Kestrel": { "Endpoints": { "other": { "Url": "http://127.0.0.1:9555" } } } }""");

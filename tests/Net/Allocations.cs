@@ -1,25 +1,26 @@
 namespace HaActors.Net.Tests;
 
-/// <summary>What work allocates on the thread that does it.</summary>
+/// <summary>Measures the allocations of an action on the calling thread.</summary>
 internal static class Allocations
 {
-    private const int Tries = 5;
+    private const int Attempts = 5;
 
     /// <summary>
-    /// Work allocates nothing once it has run. A garbage collection, which any other test may cause, counts what is left of the thread's buffer as allocated:
-    /// so one try of a few without a byte is enough. What allocates does so in each.
+    /// Asserts that the action allocates nothing after a warm-up run. A garbage collection, which any other test can trigger, counts the
+    /// rest of the thread's allocation buffer as allocated. One attempt with zero bytes is therefore enough: code that allocates does so in
+    /// every attempt.
     /// </summary>
-    public static void AreNone(Action work)
+    public static void AssertNone(Action work)
     {
         work();
-        var least = long.MaxValue;
-        for (var i = 0; i < Tries && least > 0; i++)
+        var minAllocated = long.MaxValue;
+        for (var i = 0; i < Attempts && minAllocated > 0; i++)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
             work();
-            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            minAllocated = Math.Min(minAllocated, GC.GetAllocatedBytesForCurrentThread() - before);
         }
 
-        Assert.Equal(0, least);
+        Assert.Equal(0, minAllocated);
     }
 }

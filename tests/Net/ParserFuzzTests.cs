@@ -2,7 +2,7 @@ using HaActors.Bench.Fuzz;
 
 namespace HaActors.Net.Tests;
 
-/// <summary>The parsers under some of the inputs that <c>./ha bench fuzz</c> makes by the million.</summary>
+/// <summary>Runs the parsers on a sample of the inputs that <c>./ha bench fuzz</c> generates by the million.</summary>
 public sealed class ParserFuzzTests
 {
     private const int Inputs = 50_000;
@@ -18,6 +18,6 @@ public sealed class ParserFuzzTests
         var fuzzer = new Fuzzer(All.Single(target => target.Name == name), seed: 1);
         var finding = fuzzer.Run(Inputs, isAlone: false);
         Assert.True(finding is null, $"{finding}\nInput: {Convert.ToBase64String(fuzzer.Input)}");
-        Assert.True(fuzzer.Ways > 5, "the inputs do not get beyond the first check");
+        Assert.True(fuzzer.PathCount > 5, "the inputs do not get beyond the first check");
     }
 }

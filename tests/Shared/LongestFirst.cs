@@ -2,10 +2,12 @@ using Xunit.Abstractions;
 
 namespace HaActors.Tests.Shared;
 
-/// <summary>Starts the longest class of a project first. xunit's own order is by chance: where that class comes last, all others have to wait for it.</summary>
+/// <summary>
+/// Starts a project's longest-running test class first. xunit's own order is random, and the whole run waits if that class starts last.
+/// </summary>
 public sealed class LongestFirst : ITestCollectionOrderer
 {
-    /// <summary>The collection of that class.</summary>
+    /// <summary>The collection name of the longest-running class.</summary>
     public const string Name = "longest";
 
     /// <summary>For <see cref="TestCollectionOrdererAttribute"/>.</summary>

@@ -4,12 +4,12 @@ using System.Net.Sockets;
 namespace HaActors.Tests.Shared;
 
 /// <summary>
-/// Ports of loopback for what is yet to listen, and for what is to be closed. The kernel hands ports out from 32768 on (ip_local_port_range), so that no
-/// connection and no other listener takes one meanwhile; none is given twice.
+/// Hands out loopback ports for future listeners and for ports that must stay closed. The kernel allocates ports from 32768 up
+/// (ip_local_port_range), so no connection or other listener takes one of these in the meantime. No port is returned twice.
 /// </summary>
 internal static class TestPorts
 {
-    // Test programs that run side by side begin far apart.
+    // Test processes that run concurrently start far apart.
     private static int _last = Environment.ProcessId * 97;
 
     public static int Next()
@@ -19,14 +19,15 @@ internal static class TestPorts
             var port = 20_000 + (int)((uint)Interlocked.Increment(ref _last) % 12_000);
             try
             {
-                // Only bound: a program that another test starts in this moment has a copy of it, and a copy that listens would be in the way.
+                // Bind but do not listen: a process that another test starts at this moment gets a copy of the socket, and a listening copy
+                // would block the port.
                 using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
                 probe.Bind(new IPEndPoint(IPAddress.Loopback, port));
                 return port;
             }
             catch (SocketException)
             {
-                // Somebody has it.
+                // The port is in use.
             }
         }
     }

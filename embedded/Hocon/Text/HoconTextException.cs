@@ -1,6 +1,6 @@
 namespace HaActors.Embedded.HoconText;
 
-/// <summary>HOCON text that can't be read. Line and column count from 1 and point at the offending character.</summary>
+/// <summary>Thrown when HOCON text cannot be parsed. Line and column are 1-based and point at the offending character.</summary>
 internal sealed class HoconTextException(string message, int line, int column, string? source = null)
     : Exception($"{message} (line {line}, column {column}{(source == null ? "" : " of " + source)})")
 {

@@ -9,7 +9,7 @@ internal sealed class HoconTextParser
     private readonly IReadOnlyList<string> _prefix;
     private readonly ValueReader _values;
 
-    /// <summary>The keys of the objects around the cursor.</summary>
+    /// <summary>The keys of the objects that enclose the cursor.</summary>
     private readonly List<string> _path;
 
     private HoconTextParser(string text, string? source, IncludeReader? include, List<string> includeChain, IReadOnlyList<string> prefix)
@@ -32,8 +32,8 @@ internal sealed class HoconTextParser
 
     private ObjectTerm ReadRoot(string text)
     {
-        if (text.Length > Limits.Characters)
-            throw _cursor.Error($"text is longer than {Limits.Characters} characters");
+        if (text.Length > Limits.MaxCharacters)
+            throw _cursor.Error($"text is longer than {Limits.MaxCharacters} characters");
         _cursor.SkipLines();
         ObjectTerm root;
         if (_cursor.Current == '{')
@@ -54,12 +54,12 @@ internal sealed class HoconTextParser
 
     private ObjectTerm ReadObject()
     {
-        var place = _cursor.Mark();
+        var position = _cursor.Mark();
         _cursor.TrySkip('{');
-        var fields = new ObjectTerm(place);
+        var fields = new ObjectTerm(position);
         ReadFields(fields);
         if (!_cursor.TrySkip('}'))
-            throw _cursor.Error("'{' is not closed", place);
+            throw _cursor.Error("'{' is not closed", position);
         return fields;
     }
 
@@ -82,7 +82,7 @@ internal sealed class HoconTextParser
 
     private void ReadField(ObjectTerm into)
     {
-        var place = _cursor.Mark();
+        var position = _cursor.Mark();
         var keys = _values.ReadPath("key");
         _cursor.SkipLines();
         var append = _cursor.TrySkip("+=");
@@ -92,33 +92,35 @@ internal sealed class HoconTextParser
 
         var owner = into;
         for (var i = 0; i < keys.Count - 1; i++)
-            owner = Descend(owner, keys[i], place);
+            owner = Descend(owner, keys[i], position);
         _path.AddRange(keys);
-        if (_path.Count > Limits.Depth)
-            throw _cursor.Error($"objects are nested deeper than {Limits.Depth}", place);
+        if (_path.Count > Limits.MaxDepth)
+            throw _cursor.Error($"objects are nested deeper than {Limits.MaxDepth}", position);
         var value = _values.ReadValue(() => FirstWord(keys));
         if (append)
         {
-            var before = new SubstitutionTerm([.. _path], [], optional: true, _cursor.Source, place);
-            value = new ConcatenationTerm([before, new ArrayTerm([value], value.Place)], _cursor.Source, place);
+            var before = new SubstitutionTerm([.. _path], [], optional: true, _cursor.Source, position);
+            value = new ConcatenationTerm([before, new ArrayTerm([value], value.Position)], _cursor.Source, position);
         }
 
         owner.GetOrAdd(keys[^1]).Assign(value);
         _path.RemoveRange(_path.Count - keys.Count, keys.Count);
     }
 
-    /// <summary>The key up to its first blank, for an error: what comes behind is most likely a value without its '=', and perhaps a password.</summary>
+    /// <summary>
+    /// Returns the key up to its first space, for an error message. The rest is probably a value without its '=', and may be a password.
+    /// </summary>
     private static string FirstWord(IReadOnlyList<string> keys)
     {
         var whole = keys.TakeWhile(key => !key.Any(char.IsWhiteSpace)).ToList();
         return KeyPath.Format(whole.Count == keys.Count ? keys : [.. whole, keys[whole.Count].Split()[0]]);
     }
 
-    /// <summary>The object under a key of a dotted path, opened on top of whatever the key was before.</summary>
-    private static ObjectTerm Descend(ObjectTerm owner, string key, TextCursor.Place place)
+    /// <summary>Returns the object for one key of a dotted path, layered over the key's previous value.</summary>
+    private static ObjectTerm Descend(ObjectTerm owner, string key, TextCursor.Place position)
     {
         var field = owner.GetOrAdd(key);
-        field.Assign(new ObjectTerm(place));
+        field.Assign(new ObjectTerm(position));
         return (ObjectTerm)field.Layers[^1];
     }
 
@@ -127,18 +129,18 @@ internal sealed class HoconTextParser
         if (IncludeStatement.TryRead(_cursor) is not { } statement)
             return false;
         if (_include == null)
-            throw _cursor.Error($"include \"{statement.Name}\" can't be read here", statement.Place);
+            throw _cursor.Error($"include \"{statement.Name}\" can't be read here", statement.Position);
         var label = $"{statement.Kind} \"{statement.Name}\"";
         if (_includeChain.Contains(label))
-            throw _cursor.Error($"include \"{statement.Name}\" includes itself", statement.Place);
-        if (_includeChain.Count >= Limits.IncludeDepth)
-            throw _cursor.Error($"includes are nested deeper than {Limits.IncludeDepth}", statement.Place);
+            throw _cursor.Error($"include \"{statement.Name}\" includes itself", statement.Position);
+        if (_includeChain.Count >= Limits.MaxIncludeDepth)
+            throw _cursor.Error($"includes are nested deeper than {Limits.MaxIncludeDepth}", statement.Position);
 
         var text = _include(statement.Kind, statement.Name);
         if (text == null)
         {
             if (statement.Required)
-                throw _cursor.Error($"required include \"{statement.Name}\" was not found", statement.Place);
+                throw _cursor.Error($"required include \"{statement.Name}\" was not found", statement.Position);
             return true;
         }
 

@@ -8,5 +8,5 @@ internal enum IncludeKind
     Resource,
 }
 
-/// <summary>Gives the text of an include, or null when there is none (an error only for required includes).</summary>
+/// <summary>Returns the text of an include, or null if it does not exist (an error only for required includes).</summary>
 internal delegate string? IncludeReader(IncludeKind kind, string name);

@@ -1,34 +1,34 @@
 namespace HaActors.Embedded.HoconText;
 
 /// <summary>include "x", include file("x") and include required(...) of either, as written.</summary>
-internal sealed record IncludeStatement(IncludeKind Kind, string Name, bool Required, TextCursor.Place Place)
+internal sealed record IncludeStatement(IncludeKind Kind, string Name, bool Required, TextCursor.Place Position)
 {
     private static readonly (string Word, IncludeKind Kind)[] Forms =
         [("file(", IncludeKind.File), ("url(", IncludeKind.Url), ("classpath(", IncludeKind.Resource)];
 
-    private static readonly string[] Beginnings = ["include \"", "include file(", "include url(", "include classpath(", "include required("];
+    private static readonly string[] Prefixes = ["include \"", "include file(", "include url(", "include classpath(", "include required("];
 
-    /// <summary>Null when the cursor stands on something else, as on a key that begins with the word.</summary>
+    /// <summary>Returns null if the cursor is not at an include statement, for example at a key that starts with "include".</summary>
     public static IncludeStatement? TryRead(TextCursor cursor)
     {
-        var place = cursor.Mark();
-        if (!cursor.LooksAt("include ") || !Beginnings.Any(cursor.LooksAt))
+        var position = cursor.Mark();
+        if (!cursor.IsAt("include ") || !Prefixes.Any(cursor.IsAt))
             return null;
         cursor.TrySkip("include ");
         var required = cursor.TrySkip("required(");
-        cursor.SkipBlanks();
+        cursor.SkipSpaces();
         var form = Array.FindIndex(Forms, candidate => cursor.TrySkip(candidate.Word));
-        cursor.SkipBlanks();
+        cursor.SkipSpaces();
         if (cursor.Current != '"')
             throw cursor.Error($"{cursor.Describe()} where the quoted name of an include must stand");
         var name = QuotedText.Read(cursor);
         for (var open = (required ? 1 : 0) + (form >= 0 ? 1 : 0); open > 0; open--)
         {
-            cursor.SkipBlanks();
+            cursor.SkipSpaces();
             if (!cursor.TrySkip(')'))
                 throw cursor.Error($"{cursor.Describe()} where ')' must close the include");
         }
 
-        return new IncludeStatement(form < 0 ? IncludeKind.File : Forms[form].Kind, name, required, place);
+        return new IncludeStatement(form < 0 ? IncludeKind.File : Forms[form].Kind, name, required, position);
     }
 }

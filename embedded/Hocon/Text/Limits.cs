@@ -1,20 +1,19 @@
 namespace HaActors.Embedded.HoconText;
 
 /// <summary>
-/// Bounds on what one Parse may cost. Chosen, not measured: a hand-written file uses less than a hundredth of each,
-/// and each keeps a hostile one from exhausting stack or memory.
+/// Limits on the cost of one Parse call, so that a hostile file cannot exhaust the stack or memory. The values are not based on
+/// measurements; a hand-written file uses less than 1% of each.
 /// </summary>
 internal static class Limits
 {
-    /// <summary>Characters of one text, and characters and values of the tree that substitutions make of it.</summary>
-    public const int Characters = 16 * 1024 * 1024;
+    /// <summary>Applies to the length of one text, and to the characters and values of the tree after substitution.</summary>
+    public const int MaxCharacters = 16 * 1024 * 1024;
 
-    /// <summary>Objects and arrays inside each other, and elements of a path.</summary>
-    public const int Depth = 128;
+    /// <summary>Applies to nested objects and arrays, and to the elements of a path.</summary>
+    public const int MaxDepth = 128;
 
-    /// <summary>Includes inside each other.</summary>
-    public const int IncludeDepth = 32;
+    public const int MaxIncludeDepth = 32;
 
-    /// <summary>Values visited while substitutions are resolved.</summary>
-    public const int ResolveSteps = 1_000_000;
+    /// <summary>The number of values that may be visited while resolving substitutions.</summary>
+    public const int MaxResolveSteps = 1_000_000;
 }

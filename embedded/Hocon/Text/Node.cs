@@ -6,19 +6,19 @@
 // Everything is immutable after Parse and safe to share between threads. Syntax: lightbend/config HOCON.md.
 namespace HaActors.Embedded.HoconText;
 
-/// <summary>A resolved value with the place of its first character, both counted from 1.</summary>
+/// <summary>A resolved value, with the 1-based line and column of its first character.</summary>
 internal abstract class Node(int line, int column)
 {
     public int Line { get; } = line;
     public int Column { get; } = column;
 
-    /// <summary>Characters of text and values in the whole tree, shared parts counted as often as they appear.</summary>
+    /// <summary>The number of characters and values in the whole tree. Shared parts are counted each time they appear.</summary>
     public long Size { get; protected init; } = 1;
 
-    /// <summary>Values on the longest way down.</summary>
+    /// <summary>The number of values on the longest path to a leaf.</summary>
     public int Height { get; protected init; } = 1;
 
-    /// <summary>What an error message calls this kind of value.</summary>
+    /// <summary>The description of this value in error messages.</summary>
     public abstract string KindName { get; }
 }
 

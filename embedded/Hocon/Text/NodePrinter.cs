@@ -6,7 +6,7 @@ namespace HaActors.Embedded.HoconText;
 /// <summary>Writes a tree as HOCON that parses back to an equal one.</summary>
 internal static class NodePrinter
 {
-    /// <param name="indent">Blanks per level.</param>
+    /// <param name="indent">Spaces per level.</param>
     public static string Print(Node node, int indent)
     {
         var builder = new StringBuilder();
@@ -52,7 +52,7 @@ internal static class NodePrinter
         }
     }
 
-    /// <summary>Words, numbers and durations written without quotes stay so; they mean the same to any HOCON reader.</summary>
+    /// <summary>Unquoted words, numbers and durations stay unquoted, because every HOCON parser reads them the same way.</summary>
     private static bool NeedsQuotes(ScalarNode scalar) =>
         scalar.Kind == ScalarKind.Quoted || scalar.Text.Length == 0
         || double.TryParse(scalar.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out _) == false

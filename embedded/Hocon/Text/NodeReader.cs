@@ -9,33 +9,33 @@ internal static class NodeReader
     {
         ScalarNode { Kind: ScalarKind.Null } => null,
         ScalarNode scalar => scalar.Text,
-        _ => throw Bad(node, "a string"),
+        _ => throw TypeError(node, "a string"),
     };
 
     public static bool ToBoolean(Node node) => Text(node, "a boolean") switch
     {
         "true" or "yes" or "on" => true,
         "false" or "no" or "off" => false,
-        _ => throw Bad(node, "a boolean (true, yes, on, false, no, off)"),
+        _ => throw TypeError(node, "a boolean (true, yes, on, false, no, off)"),
     };
 
     public static long ToInt64(Node node)
     {
         var text = Text(node, "an integer");
         if (text.StartsWith("0x", StringComparison.OrdinalIgnoreCase))
-            return long.TryParse(text.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var hex) ? hex : throw Bad(node, "an integer");
-        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value) ? value : throw Bad(node, "an integer");
+            return long.TryParse(text.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var hex) ? hex : throw TypeError(node, "an integer");
+        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value) ? value : throw TypeError(node, "an integer");
     }
 
-    public static int ToInt32(Node node) => ToInt64(node) is >= int.MinValue and <= int.MaxValue and var value ? (int)value : throw Bad(node, "a 32-bit integer");
+    public static int ToInt32(Node node) => ToInt64(node) is >= int.MinValue and <= int.MaxValue and var value ? (int)value : throw TypeError(node, "a 32-bit integer");
 
-    public static byte ToByte(Node node) => ToInt64(node) is >= byte.MinValue and <= byte.MaxValue and var value ? (byte)value : throw Bad(node, "an integer from 0 to 255");
+    public static byte ToByte(Node node) => ToInt64(node) is >= byte.MinValue and <= byte.MaxValue and var value ? (byte)value : throw TypeError(node, "an integer from 0 to 255");
 
     public static double ToDouble(Node node) =>
-        double.TryParse(Text(node, "a number"), NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? value : throw Bad(node, "a number");
+        double.TryParse(Text(node, "a number"), NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? value : throw TypeError(node, "a number");
 
     public static decimal ToDecimal(Node node) =>
-        decimal.TryParse(Text(node, "a number"), NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? value : throw Bad(node, "a number");
+        decimal.TryParse(Text(node, "a number"), NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? value : throw TypeError(node, "a number");
 
     /// <summary>A number with a unit from ns to days; milliseconds without one. 'infinite' gives Timeout.InfiniteTimeSpan where allowed.</summary>
     public static TimeSpan ToDuration(Node node, bool allowInfinite = true)
@@ -53,10 +53,10 @@ internal static class NodeReader
             "m" or "minute" or "minutes" => TimeSpan.TicksPerMinute,
             "h" or "hour" or "hours" => TimeSpan.TicksPerHour,
             "d" or "day" or "days" => TimeSpan.TicksPerDay,
-            _ => throw Bad(node, "a duration (units: ns, us, ms, s, m, h, d)"),
+            _ => throw TypeError(node, "a duration (units: ns, us, ms, s, m, h, d)"),
         };
         var total = Math.Round(number * ticks);
-        return total < long.MaxValue ? TimeSpan.FromTicks((long)total) : throw Bad(node, "a duration that fits");
+        return total < long.MaxValue ? TimeSpan.FromTicks((long)total) : throw TypeError(node, "a duration that fits");
     }
 
     /// <summary>Bytes: kB, MB, ... are powers of 1000; K, KiB, k, ... powers of 1024 (HOCON.md, size in bytes format).</summary>
@@ -75,11 +75,11 @@ internal static class NodeReader
             "m" or "mb" or "mi" or "mib" or "mega" or "mebi" => 2,
             "g" or "gb" or "gi" or "gib" or "giga" or "gibi" => 3,
             "t" or "tb" or "ti" or "tib" or "tera" or "tebi" => 4,
-            _ => throw Bad(node, "a byte size (units: B, kB, KiB, MB, MiB, GB, GiB, TB, TiB)"),
+            _ => throw TypeError(node, "a byte size (units: B, kB, KiB, MB, MiB, GB, GiB, TB, TiB)"),
         };
         var decimalUnit = unit is "kB" or "MB" or "GB" or "TB" or "kilo" or "mega" or "giga" or "tera";
         var total = number * Math.Pow(decimalUnit ? 1000 : 1024, power);
-        return total < long.MaxValue ? (long)total : throw Bad(node, "a byte size that fits");
+        return total < long.MaxValue ? (long)total : throw TypeError(node, "a byte size that fits");
     }
 
     /// <summary>The elements of a list; an object whose keys are all numbers is one too, in numeric order.</summary>
@@ -89,21 +89,21 @@ internal static class NodeReader
             return array.Items;
         if (node is ObjectNode fields && fields.Fields.Count > 0 && fields.Fields.All(field => uint.TryParse(field.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _)))
             return fields.Fields.OrderBy(field => uint.Parse(field.Key, CultureInfo.InvariantCulture)).Select(field => field.Value).ToList();
-        throw Bad(node, "a list");
+        throw TypeError(node, "a list");
     }
 
-    private static string Text(Node node, string wanted) =>
-        node is ScalarNode { Kind: not ScalarKind.Null } scalar ? scalar.Text : throw Bad(node, wanted);
+    private static string Text(Node node, string expected) =>
+        node is ScalarNode { Kind: not ScalarKind.Null } scalar ? scalar.Text : throw TypeError(node, expected);
 
-    private static (double Number, string Unit) SplitUnit(string text, Node node, string wanted)
+    private static (double Number, string Unit) SplitUnit(string text, Node node, string expected)
     {
         var digits = 0;
         while (digits < text.Length && (char.IsAsciiDigit(text[digits]) || text[digits] == '.'))
             digits++;
         return double.TryParse(text.AsSpan(0, digits), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
             ? (number, text[digits..].Trim())
-            : throw Bad(node, wanted);
+            : throw TypeError(node, expected);
     }
 
-    private static FormatException Bad(Node node, string wanted) => new($"{node.KindName} is not {wanted}");
+    private static FormatException TypeError(Node node, string expected) => new($"{node.KindName} is not {expected}");
 }

@@ -35,7 +35,7 @@ internal sealed class ObjectNode : Node
 
     public Node? Find(string path) => Find(KeyPath.Parse(path));
 
-    /// <summary>One tree laid over another: objects merge key by key, any other value of <paramref name="over"/> hides the one below.</summary>
+    /// <summary>Merges two trees. Objects merge key by key; any other value in <paramref name="over"/> overrides the one below.</summary>
     public static ObjectNode Merge(ObjectNode over, ObjectNode below)
     {
         if (below.Fields.Count == 0)

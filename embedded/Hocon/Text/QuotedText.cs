@@ -26,7 +26,7 @@ internal static class QuotedText
         return builder.Append('"').ToString();
     }
 
-    /// <summary>Reads from the opening quote to behind the closing one; three quotes open a raw string.</summary>
+    /// <summary>Reads a string including its quotes. Three quotes open a raw string.</summary>
     public static string Read(TextCursor cursor)
     {
         var start = cursor.Mark();
@@ -48,7 +48,7 @@ internal static class QuotedText
     private static string ReadRaw(TextCursor cursor, TextCursor.Place start)
     {
         var builder = new StringBuilder();
-        while (!cursor.LooksAt("\"\"\""))
+        while (!cursor.IsAt("\"\"\""))
         {
             if (cursor.AtEnd)
                 throw cursor.Error("triple-quoted string is not closed", start);

@@ -3,37 +3,38 @@ using System.Text;
 namespace HaActors.Embedded.HoconText;
 
 /// <summary>
-/// Turns terms into nodes. A substitution sees the final value of its path, except from inside that very path,
-/// where it sees the value assigned before (HOCON.md, self-referential substitutions). What the text does not
-/// define is looked up in the environment.
+/// Resolves terms to nodes. A substitution gets the final value of its path or, from inside that same path, the previously assigned value
+/// (HOCON.md, self-referential substitutions). Paths that the text does not define are looked up in the environment.
 /// </summary>
 internal sealed class Resolver(ObjectTerm root)
 {
     private int _steps;
     private int _depth;
 
-    /// <summary>How often a layer was hidden because it is under evaluation: a value found then holds for that place only.</summary>
+    /// <summary>
+    /// Counts the layers skipped because they were being evaluated. A value found in that state depends on the context and is not cached.
+    /// </summary>
     private int _hidden;
 
     public ObjectNode Resolve() => (ObjectNode)Evaluate(root)!;
 
-    /// <summary>Null: an optional substitution that found nothing.</summary>
+    /// <summary>Returns null for an optional substitution without a value.</summary>
     private Node? Evaluate(Term term)
     {
-        Count(term.Place);
+        EnterEvaluation(term.Position);
         try
         {
             var node = term switch
             {
-                TextTerm text => (Node?)new ScalarNode(text.Text, text.Kind, text.Place.Line, text.Place.Column),
-                ArrayTerm array => new ArrayNode(EvaluateAll(array.Items), array.Place.Line, array.Place.Column),
+                TextTerm text => (Node?)new ScalarNode(text.Text, text.Kind, text.Position.Line, text.Position.Column),
+                ArrayTerm array => new ArrayNode(EvaluateAll(array.Items), array.Position.Line, array.Position.Column),
                 ObjectTerm fields => EvaluateObject(fields),
                 SubstitutionTerm substitution => EvaluateSubstitution(substitution),
                 ConcatenationTerm concatenation => Concatenate(concatenation),
                 _ => throw new InvalidOperationException($"no rule for {term.GetType().Name}"),
             };
-            if (node is { Size: > Limits.Characters } or { Height: > Limits.Depth })
-                throw new HoconTextException("substitutions make the value too large or too deep", term.Place.Line, term.Place.Column);
+            if (node is { Size: > Limits.MaxCharacters } or { Height: > Limits.MaxDepth })
+                throw new HoconTextException("substitutions make the value too large or too deep", term.Position.Line, term.Position.Column);
             return node;
         }
         finally
@@ -52,7 +53,7 @@ internal sealed class Resolver(ObjectTerm root)
             if (ResolveField(field) is { } value)
                 fields.Add(new(field.Key, value));
         }
-        return new ObjectNode(fields, term.Place.Line, term.Place.Column);
+        return new ObjectNode(fields, term.Position.Line, term.Position.Column);
     }
 
     private Node? ResolveField(FieldTerm field)
@@ -60,14 +61,14 @@ internal sealed class Resolver(ObjectTerm root)
         if (field.Resolved != null)
             return field.Resolved;
         var hiddenBefore = _hidden;
-        var value = Fold(field, EvaluateLayer);
+        var value = MergeLayers(field, EvaluateLayer);
         if (_hidden == hiddenBefore && field.Evaluating == int.MaxValue)
             field.Resolved = value;
         return value;
     }
 
     /// <summary>Newest layer first: objects merge downward, the first other value ends the search.</summary>
-    private Node? Fold(FieldTerm field, Func<FieldTerm, int, Node?> read)
+    private Node? MergeLayers(FieldTerm field, Func<FieldTerm, int, Node?> read)
     {
         Node? value = null;
         for (var i = field.Layers.Count - 1; i >= 0; i--)
@@ -114,21 +115,23 @@ internal sealed class Resolver(ObjectTerm root)
             return value;
         var path = KeyPath.Format(term.Path);
         if (Environment.GetEnvironmentVariable(string.Join('.', term.Path)) is { } variable)
-            return new ScalarNode(variable, ScalarKind.Quoted, term.Place.Line, term.Place.Column);
+            return new ScalarNode(variable, ScalarKind.Quoted, term.Position.Line, term.Position.Column);
         if (term.Optional)
             return null;
         var reason = _hidden != hiddenBefore ? "refers to itself" : "is defined neither here nor in the environment";
-        throw new HoconTextException($"substitution ${{{path}}} {reason}", term.Place.Line, term.Place.Column, term.Source);
+        throw new HoconTextException($"substitution ${{{path}}} {reason}", term.Position.Line, term.Position.Column, term.Source);
     }
 
-    /// <summary>Walks written objects as they are, so that a value may refer to its siblings while their parent is unfinished.</summary>
+    /// <summary>
+    /// Walks the unresolved objects, so that a value can refer to its siblings while their parent is still being resolved.
+    /// </summary>
     private Node? Find(ObjectTerm owner, IReadOnlyList<string> path, int at)
     {
         if (owner.Get(path[at]) is not { } field)
             return null;
         if (at == path.Count - 1)
             return ResolveField(field);
-        return Fold(field, (_, i) =>
+        return MergeLayers(field, (_, i) =>
         {
             if (field.Layers[i] is ObjectTerm inner)
                 return Find(inner, path, at + 1);
@@ -138,28 +141,28 @@ internal sealed class Resolver(ObjectTerm root)
 
     private Node? Concatenate(ConcatenationTerm term)
     {
-        var pieces = EvaluateAll(term.Pieces);
-        // Blanks between lists or objects only separate them.
-        var solid = pieces.Where(piece => piece is not ScalarNode scalar || !string.IsNullOrWhiteSpace(scalar.Text)).ToList();
-        if (solid.Count == 0)
-            return pieces.FirstOrDefault();
-        if (solid.All(piece => piece is ObjectNode))
-            return solid.Aggregate((below, over) => ObjectNode.Merge(over, below));
-        if (solid.All(piece => piece is ArrayNode))
-            return new ArrayNode(solid.SelectMany(piece => ((ArrayNode)piece).Items).ToList(), term.Place.Line, term.Place.Column);
-        if (solid.FirstOrDefault(piece => piece is not ScalarNode) is { } odd)
-            throw new HoconTextException($"{odd.KindName} can't be joined with the values beside it; is a comma or a new line missing?", odd.Line, odd.Column, term.Source);
+        var parts = EvaluateAll(term.Parts);
+        // Whitespace between lists or objects is only a separator.
+        var nonBlank = parts.Where(part => part is not ScalarNode scalar || !string.IsNullOrWhiteSpace(scalar.Text)).ToList();
+        if (nonBlank.Count == 0)
+            return parts.FirstOrDefault();
+        if (nonBlank.All(part => part is ObjectNode))
+            return nonBlank.Aggregate((below, over) => ObjectNode.Merge(over, below));
+        if (nonBlank.All(part => part is ArrayNode))
+            return new ArrayNode(nonBlank.SelectMany(part => ((ArrayNode)part).Items).ToList(), term.Position.Line, term.Position.Column);
+        if (nonBlank.FirstOrDefault(part => part is not ScalarNode) is { } mismatch)
+            throw new HoconTextException($"{mismatch.KindName} can't be joined with the values beside it; is a comma or a new line missing?", mismatch.Line, mismatch.Column, term.Source);
 
         var text = new StringBuilder();
-        foreach (var piece in pieces)
-            text.Append(((ScalarNode)piece).Text);
-        return new ScalarNode(text.ToString(), ScalarKind.Quoted, term.Place.Line, term.Place.Column);
+        foreach (var part in parts)
+            text.Append(((ScalarNode)part).Text);
+        return new ScalarNode(text.ToString(), ScalarKind.Quoted, term.Position.Line, term.Position.Column);
     }
 
-    private void Count(TextCursor.Place place)
+    private void EnterEvaluation(TextCursor.Place position)
     {
         // A substitution takes a few levels of evaluation for each level of the tree, hence the factor.
-        if (++_depth > 4 * Limits.Depth || ++_steps > Limits.ResolveSteps)
-            throw new HoconTextException("substitutions are too deep or too many to resolve", place.Line, place.Column);
+        if (++_depth > 4 * Limits.MaxDepth || ++_steps > Limits.MaxResolveSteps)
+            throw new HoconTextException("substitutions are too deep or too many to resolve", position.Line, position.Column);
     }
 }

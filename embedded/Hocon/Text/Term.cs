@@ -1,25 +1,25 @@
 namespace HaActors.Embedded.HoconText;
 
 /// <summary>A value as written, before substitutions are resolved.</summary>
-internal abstract class Term(TextCursor.Place place)
+internal abstract class Term(TextCursor.Place position)
 {
-    public TextCursor.Place Place { get; } = place;
+    public TextCursor.Place Position { get; } = position;
 }
 
-internal sealed class TextTerm(string text, ScalarKind kind, TextCursor.Place place) : Term(place)
+internal sealed class TextTerm(string text, ScalarKind kind, TextCursor.Place position) : Term(position)
 {
     public string Text { get; } = text;
     public ScalarKind Kind { get; } = kind;
 }
 
-internal sealed class ArrayTerm(IReadOnlyList<Term> items, TextCursor.Place place) : Term(place)
+internal sealed class ArrayTerm(IReadOnlyList<Term> items, TextCursor.Place position) : Term(position)
 {
     public IReadOnlyList<Term> Items { get; } = items;
 }
 
-/// <summary>${path} or ${?path}; the path is tried below <paramref name="prefix"/>, the place of the include, first.</summary>
+/// <summary>${path} or ${?path}. The path is first looked up below <paramref name="prefix"/>, the location of the include.</summary>
 internal sealed class SubstitutionTerm(
-    IReadOnlyList<string> path, IReadOnlyList<string> prefix, bool optional, string? source, TextCursor.Place place) : Term(place)
+    IReadOnlyList<string> path, IReadOnlyList<string> prefix, bool optional, string? source, TextCursor.Place position) : Term(position)
 {
     public IReadOnlyList<string> Path { get; } = path;
     public IReadOnlyList<string> Prefix { get; } = prefix;
@@ -28,13 +28,13 @@ internal sealed class SubstitutionTerm(
 }
 
 /// <summary>Values written side by side: texts join, lists append, objects merge.</summary>
-internal sealed class ConcatenationTerm(IReadOnlyList<Term> pieces, string? source, TextCursor.Place place) : Term(place)
+internal sealed class ConcatenationTerm(IReadOnlyList<Term> parts, string? source, TextCursor.Place position) : Term(position)
 {
-    public IReadOnlyList<Term> Pieces { get; } = pieces;
+    public IReadOnlyList<Term> Parts { get; } = parts;
     public string? Source { get; } = source;
 }
 
-internal sealed class ObjectTerm(TextCursor.Place place) : Term(place)
+internal sealed class ObjectTerm(TextCursor.Place position) : Term(position)
 {
     public List<FieldTerm> Fields { get; } = [];
 
@@ -54,15 +54,15 @@ internal sealed class ObjectTerm(TextCursor.Place place) : Term(place)
 }
 
 /// <summary>
-/// A key with every value it was given that can still matter, oldest first. A later one hides the earlier ones
-/// unless both are objects, or it is a substitution that looks back at them or finds nothing.
+/// A key and all its assigned values that can still affect the result, oldest first. A later value overrides earlier ones unless both are
+/// objects, or it is a substitution that refers to them or has no value.
 /// </summary>
 internal sealed class FieldTerm(string key)
 {
     public string Key { get; } = key;
     public List<Term> Layers { get; } = [];
 
-    /// <summary>The layer under evaluation: it and later ones can't be seen from inside it. Used by Resolver only.</summary>
+    /// <summary>The layer being evaluated. References from inside it cannot see it or later layers. Used by Resolver only.</summary>
     public int Evaluating { get; set; } = int.MaxValue;
 
     /// <summary>The final value once known. Used by Resolver only.</summary>

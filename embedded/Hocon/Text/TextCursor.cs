@@ -1,42 +1,42 @@
 namespace HaActors.Embedded.HoconText;
 
-/// <summary>A place in HOCON text that moves forward and knows its line and column.</summary>
+/// <summary>A forward-only cursor over HOCON text that tracks its line and column.</summary>
 internal sealed class TextCursor(string text, string? source)
 {
-    private int _at;
+    private int _index;
     private int _line = 1;
     private int _lineStart;
 
-    /// <summary>A line and column, both from 1, of <see cref="Source"/>.</summary>
+    /// <summary>A 1-based line and column in <see cref="Source"/>.</summary>
     public readonly record struct Place(int Line, int Column);
 
     /// <summary>The include this text came from; null for the text given to Parse.</summary>
     public string? Source { get; } = source;
 
-    public bool AtEnd => _at >= text.Length;
+    public bool AtEnd => _index >= text.Length;
 
     /// <summary>The next character; a NUL at the end.</summary>
-    public char Current => AtEnd ? '\0' : text[_at];
+    public char Current => AtEnd ? '\0' : text[_index];
 
-    public Place Mark() => new(_line, _at - _lineStart + 1);
+    public Place Mark() => new(_line, _index - _lineStart + 1);
 
     public char Next()
     {
-        var c = text[_at++];
+        var c = text[_index++];
         if (c == '\n')
         {
             _line++;
-            _lineStart = _at;
+            _lineStart = _index;
         }
 
         return c;
     }
 
-    public bool LooksAt(string expected) => string.CompareOrdinal(text, _at, expected, 0, expected.Length) == 0;
+    public bool IsAt(string expected) => string.CompareOrdinal(text, _index, expected, 0, expected.Length) == 0;
 
     public bool TrySkip(string expected)
     {
-        if (!LooksAt(expected))
+        if (!IsAt(expected))
             return false;
         for (var i = 0; i < expected.Length; i++)
             Next();
@@ -51,39 +51,39 @@ internal sealed class TextCursor(string text, string? source)
         return true;
     }
 
-    /// <summary>Skips blanks on this line and a comment behind them; what was skipped before the comment is returned.</summary>
-    public string SkipBlanks()
+    /// <summary>Skips spaces and a trailing comment on the current line. Returns the spaces.</summary>
+    public string SkipSpaces()
     {
-        var start = _at;
+        var start = _index;
         while (!AtEnd && Current != '\n' && (char.IsWhiteSpace(Current) || Current == '\uFEFF'))
             Next();
-        var blanks = text[start.._at];
+        var spaces = text[start.._index];
         if (AtComment)
         {
             while (!AtEnd && Current != '\n')
                 Next();
         }
-        return blanks;
+        return spaces;
     }
 
-    /// <summary>Skips blanks, comments and line ends; true when there was a line end.</summary>
+    /// <summary>Skips spaces, comments and line breaks. Returns true if it passed a line break.</summary>
     public bool SkipLines()
     {
         var line = _line;
         do
         {
-            SkipBlanks();
+            SkipSpaces();
         }
         while (TrySkip('\n'));
         return _line != line;
     }
 
-    public bool AtComment => Current == '#' || LooksAt("//");
+    public bool AtComment => Current == '#' || IsAt("//");
 
     public HoconTextException Error(string message) => Error(message, Mark());
 
-    public HoconTextException Error(string message, Place place) => new(message, place.Line, place.Column, Source);
+    public HoconTextException Error(string message, Place position) => new(message, position.Line, position.Column, Source);
 
-    /// <summary>How a message names what stands here.</summary>
+    /// <summary>Describes the current character for an error message.</summary>
     public string Describe() => AtEnd ? "the end of the text" : Current == '\n' ? "the end of the line" : $"'{Current}'";
 }

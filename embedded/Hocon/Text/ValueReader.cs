@@ -10,45 +10,45 @@ internal sealed class ValueReader(TextCursor cursor, IReadOnlyList<string> prefi
 
     private int _depth;
 
-    /// <summary>One value, with all the pieces that are written side by side on its line.</summary>
-    /// <param name="of">Whose it is; only an error asks.</param>
-    public Term ReadValue(Func<string> of)
+    /// <summary>Reads one value, including all parts concatenated on its line.</summary>
+    /// <param name="describeOwner">Returns the name of the value's key; called only for an error message.</param>
+    public Term ReadValue(Func<string> describeOwner)
     {
-        if (++_depth > Limits.Depth)
-            throw cursor.Error($"values are nested deeper than {Limits.Depth}");
-        var place = cursor.Mark();
-        var pieces = new List<Term>();
+        if (++_depth > Limits.MaxDepth)
+            throw cursor.Error($"values are nested deeper than {Limits.MaxDepth}");
+        var position = cursor.Mark();
+        var parts = new List<Term>();
         while (true)
         {
             var before = cursor.Mark();
-            var blanks = cursor.SkipBlanks();
+            var spaces = cursor.SkipSpaces();
             if (cursor.AtEnd || cursor.Current is '\n' or ',' or '}' or ']')
                 break;
-            if (pieces.Count > 0 && blanks.Length > 0)
-                pieces.Add(new TextTerm(blanks, ScalarKind.Quoted, before));
-            pieces.Add(ReadPiece());
+            if (parts.Count > 0 && spaces.Length > 0)
+                parts.Add(new TextTerm(spaces, ScalarKind.Quoted, before));
+            parts.Add(ReadPart());
         }
 
         _depth--;
-        return pieces.Count switch
+        return parts.Count switch
         {
-            0 => throw cursor.Error($"{cursor.Describe()} where the value of '{of()}' must stand"),
-            1 => pieces[0],
-            _ => Join(pieces, place),
+            0 => throw cursor.Error($"{cursor.Describe()} where the value of '{describeOwner()}' must stand"),
+            1 => parts[0],
+            _ => Join(parts, position),
         };
     }
 
-    /// <summary>Dotted elements, quoted or not; blanks around the whole are not part of it.</summary>
+    /// <summary>Reads dot-separated elements, quoted or not, and trims the surrounding spaces.</summary>
     public IReadOnlyList<string> ReadPath(string what)
     {
         var start = cursor.Mark();
         var elements = new List<string>();
         do
         {
-            cursor.SkipBlanks();
+            cursor.SkipSpaces();
             var element = new StringBuilder();
             var quoted = false;
-            var solid = 0;
+            var trimmedLength = 0;
             while (!cursor.AtEnd && !cursor.AtComment && (cursor.Current == '"' || (IsUnquoted(cursor.Current) && cursor.Current != '.')))
             {
                 var c = cursor.Current;
@@ -58,33 +58,33 @@ internal sealed class ValueReader(TextCursor cursor, IReadOnlyList<string> prefi
                 else
                     element.Append(cursor.Next());
                 if (c == '"' || !char.IsWhiteSpace(c))
-                    solid = element.Length;
+                    trimmedLength = element.Length;
             }
 
-            var text = element.ToString(0, solid);
+            var text = element.ToString(0, trimmedLength);
             if (text.Length == 0 && !quoted)
             {
                 throw cursor.Error(elements.Count > 0 || cursor.Current == '.'
                     ? $"empty element in a {what}" : $"{cursor.Describe()} where a {what} must stand", elements.Count > 0 ? start : cursor.Mark());
             }
             elements.Add(text);
-            if (elements.Count > Limits.Depth)
-                throw cursor.Error($"{what} has more than {Limits.Depth} elements", start);
+            if (elements.Count > Limits.MaxDepth)
+                throw cursor.Error($"{what} has more than {Limits.MaxDepth} elements", start);
         }
         while (cursor.TrySkip('.'));
-        cursor.SkipBlanks();
+        cursor.SkipSpaces();
         return elements;
     }
 
-    private Term ReadPiece()
+    private Term ReadPart()
     {
-        var place = cursor.Mark();
+        var position = cursor.Mark();
         switch (cursor.Current)
         {
             case '{': return readObject();
             case '[': return ReadArray();
-            case '"': return new TextTerm(QuotedText.Read(cursor), ScalarKind.Quoted, place);
-            case '$' when cursor.LooksAt("${"): return ReadSubstitution();
+            case '"': return new TextTerm(QuotedText.Read(cursor), ScalarKind.Quoted, position);
+            case '$' when cursor.IsAt("${"): return ReadSubstitution();
         }
 
         var text = new StringBuilder();
@@ -94,19 +94,19 @@ internal sealed class ValueReader(TextCursor cursor, IReadOnlyList<string> prefi
         if (text.Length == 0)
             throw cursor.Error($"{cursor.Describe()} must be quoted in a value");
         var word = text.ToString();
-        return new TextTerm(word, word == "null" ? ScalarKind.Null : ScalarKind.Unquoted, place);
+        return new TextTerm(word, word == "null" ? ScalarKind.Null : ScalarKind.Unquoted, position);
     }
 
     private ArrayTerm ReadArray()
     {
-        var place = cursor.Mark();
+        var position = cursor.Mark();
         cursor.Next();
         var items = new List<Term>();
         cursor.SkipLines();
         while (!cursor.TrySkip(']'))
         {
             if (cursor.AtEnd)
-                throw cursor.Error("'[' is not closed", place);
+                throw cursor.Error("'[' is not closed", position);
             items.Add(ReadValue(() => "a list element"));
             var newLine = cursor.SkipLines();
             var comma = cursor.TrySkip(',');
@@ -116,29 +116,29 @@ internal sealed class ValueReader(TextCursor cursor, IReadOnlyList<string> prefi
                 throw cursor.Error($"{cursor.Describe()} where a comma, a line end or ']' must follow a list element");
         }
 
-        return new ArrayTerm(items, place);
+        return new ArrayTerm(items, position);
     }
 
     private SubstitutionTerm ReadSubstitution()
     {
-        var place = cursor.Mark();
+        var position = cursor.Mark();
         cursor.TrySkip("${");
         var optional = cursor.TrySkip('?');
-        cursor.SkipBlanks();
+        cursor.SkipSpaces();
         var path = ReadPath("substitution");
         if (!cursor.TrySkip('}'))
-            throw cursor.Error("'${' is not closed", place);
-        return new SubstitutionTerm(path, prefix, optional, cursor.Source, place);
+            throw cursor.Error("'${' is not closed", position);
+        return new SubstitutionTerm(path, prefix, optional, cursor.Source, position);
     }
 
-    /// <summary>Plain texts join at once; anything else waits for the Resolver.</summary>
-    private Term Join(List<Term> pieces, TextCursor.Place place) =>
-        pieces.All(piece => piece is TextTerm)
-            ? new TextTerm(string.Concat(pieces.Select(piece => ((TextTerm)piece).Text)), JoinedKind(pieces), place)
-            : new ConcatenationTerm(pieces, cursor.Source, place);
+    /// <summary>Plain strings are joined immediately; anything else is left to the Resolver.</summary>
+    private Term Join(List<Term> parts, TextCursor.Place position) =>
+        parts.All(part => part is TextTerm)
+            ? new TextTerm(string.Concat(parts.Select(part => ((TextTerm)part).Text)), JoinedKind(parts), position)
+            : new ConcatenationTerm(parts, cursor.Source, position);
 
-    private static ScalarKind JoinedKind(List<Term> pieces) =>
-        pieces.Any(piece => piece is TextTerm { Kind: ScalarKind.Quoted } text && text.Text.Trim().Length > 0) ? ScalarKind.Quoted : ScalarKind.Unquoted;
+    private static ScalarKind JoinedKind(List<Term> parts) =>
+        parts.Any(part => part is TextTerm { Kind: ScalarKind.Quoted } text && text.Text.Trim().Length > 0) ? ScalarKind.Quoted : ScalarKind.Unquoted;
 
     private static bool IsUnquoted(char c) => c is not ('\n' or '\0') && !Reserved.Contains(c);
 }

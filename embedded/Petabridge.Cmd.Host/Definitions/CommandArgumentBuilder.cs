@@ -15,7 +15,7 @@ public sealed class CommandArgumentBuilder
 
     public CommandArgumentBuilder WithDescription(string description) => With(Help with { Description = description });
 
-    /// <summary>Adds one spelling, with its dash.</summary>
+    /// <summary>Adds one spelling of the switch, including its dash.</summary>
     public CommandArgumentBuilder WithSwitch(string @switch) => With(Help with { Switches = [.. Help.Switches, @switch] });
 
     public CommandArgumentBuilder IsMandatory(bool mandatory) => With(Help with { Mandatory = mandatory });

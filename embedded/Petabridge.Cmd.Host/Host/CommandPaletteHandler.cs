@@ -7,7 +7,7 @@ public abstract class CommandPaletteHandler
 {
     protected CommandPaletteHandler(CommandPalette palette) => Palette = palette;
 
-    /// <summary>Makes the actor, a CommandHandlerActor, that carries out a connection's commands.</summary>
+    /// <summary>Creates the CommandHandlerActor that runs a connection's commands.</summary>
     public abstract Props HandlerProps { get; }
 
     internal CommandPalette Palette { get; }

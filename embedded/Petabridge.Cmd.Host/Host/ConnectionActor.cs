@@ -6,16 +6,16 @@ using HaActors.PbmProtocol;
 namespace Petabridge.Cmd.Host;
 
 /// <summary>
-/// One for each client. Owns its connection and a handler actor for each palette that the client uses; it is the
-/// Sender of every command. Stops when the client leaves, breaks the protocol, asks for nothing or reads nothing.
+/// Serves one client. Owns the connection and a handler actor for each palette that the client uses, and is the Sender of every command.
+/// Stops when the client disconnects, violates the protocol, stays idle or stops reading.
 /// </summary>
 internal sealed class ConnectionActor : ReceiveActor
 {
-    /// <summary>Time without a request. Chosen: pbm sends its request at once, so this only meets idlers.</summary>
-    private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(30);
+    /// <summary>pbm sends its request immediately, so this affects only idle clients.</summary>
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Messages waiting to be written. Chosen: a client that is so far behind a stream has stopped reading.</summary>
-    private const int BacklogLimit = 4000;
+    /// <summary>The limit on queued messages. A client that is this far behind has stopped reading.</summary>
+    private const int MaxBacklog = 4000;
 
     private readonly FrameStream _stream;
     private readonly IReadOnlyDictionary<string, CommandPaletteHandler> _handlers;
@@ -25,9 +25,9 @@ internal sealed class ConnectionActor : ReceiveActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private bool _writing;
 
-    // state    | request            | final piece | write done | client gone, idle, protocol broken
-    // Waiting  | run it -> Running  | -           | next piece | stop
-    // Running  | protocol broken    | -> Waiting  | next piece | stop (idle: no limit)
+    // Waiting: a request is run and leads to Running. Running: the final response leads to Waiting, a request is a protocol violation, and
+    // there is no idle timeout. In both states a completed write starts the next one, and a disconnect or protocol violation stops the
+    // actor.
     public ConnectionActor(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers)
     {
         _stream = new FrameStream(socket);
@@ -50,32 +50,32 @@ internal sealed class ConnectionActor : ReceiveActor
 
     private void Waiting()
     {
-        Context.SetReceiveTimeout(IdleLimit);
+        Context.SetReceiveTimeout(IdleTimeout);
         Receive<Request>(request => request.Message is GetPalettes, _ => SendPalettes());
         Receive<Request>(request => request.Message is RunCommand run && !run.Arguments.Contains(null!), request => Run((RunCommand)request.Message));
-        Receive<Request>(request => Leave($"sent an unfit {request.Message.GetType().Name} as a request"));
+        Receive<Request>(request => Disconnect($"sent an unfit {request.Message.GetType().Name} as a request"));
         Receive<CommandResponse>(_ => { });
-        Always();
+        ReceiveInAnyState();
     }
 
     private void Running()
     {
         Context.SetReceiveTimeout(null);
-        Receive<Request>(_ => Leave("sent a request before the last one was answered"));
+        Receive<Request>(_ => Disconnect("sent a request before the last one was answered"));
         Receive<CommandResponse>(Relay);
-        Receive<Terminated>(_ => Answer("the command's handler stopped", final: true, AnswerKind.Failed));
-        Always();
+        Receive<Terminated>(_ => SendResponse("the command's handler stopped", final: true, AnswerKind.Failed));
+        ReceiveInAnyState();
     }
 
-    private void Always()
+    private void ReceiveInAnyState()
     {
         Receive<Written>(_ =>
         {
             _writing = false;
             WriteNext();
         });
-        Receive<Broken>(broken => Leave(broken.Reason));
-        Receive<ReceiveTimeout>(_ => Leave("asked for nothing"));
+        Receive<ConnectionLost>(broken => Disconnect(broken.Reason));
+        Receive<ReceiveTimeout>(_ => Disconnect("asked for nothing"));
         Receive<Terminated>(_ => { });
     }
 
@@ -92,7 +92,7 @@ internal sealed class ConnectionActor : ReceiveActor
         Context.Parent.Tell(Busy.Instance);
         if (CommandSyntax.Validate(_help, run) is { } fault)
         {
-            Answer(fault, final: true, AnswerKind.Usage);
+            SendResponse(fault, final: true, AnswerKind.Usage);
             return;
         }
 
@@ -103,10 +103,10 @@ internal sealed class ConnectionActor : ReceiveActor
         actor.Tell(new Command(run));
     }
 
-    private void Relay(CommandResponse piece) =>
-        Answer(piece.Msg, piece.Final, piece is ErroredCommandResponse ? AnswerKind.Failed : AnswerKind.Output);
+    private void Relay(CommandResponse response) =>
+        SendResponse(response.Msg, response.Final, response is ErroredCommandResponse ? AnswerKind.Failed : AnswerKind.Output);
 
-    private void Answer(string text, bool final, AnswerKind kind)
+    private void SendResponse(string text, bool final, AnswerKind kind)
     {
         Write(new Answer(text, final, kind));
         if (!final)
@@ -118,8 +118,8 @@ internal sealed class ConnectionActor : ReceiveActor
     private void Write(WireMessage message)
     {
         _backlog.Enqueue(message);
-        if (_backlog.Count > BacklogLimit)
-            Leave("does not read its answer");
+        if (_backlog.Count > MaxBacklog)
+            Disconnect("does not read its answer");
         else
             WriteNext();
     }
@@ -129,29 +129,29 @@ internal sealed class ConnectionActor : ReceiveActor
         if (_writing || !_backlog.TryDequeue(out var message))
             return;
         _writing = true;
-        _stream.WriteAsync(message, _stopped.Token).PipeTo(Self, success: () => Written.Instance, failure: e => new Broken(e.Message));
+        _stream.WriteAsync(message, _stopped.Token).PipeTo(Self, success: () => Written.Instance, failure: e => new ConnectionLost(e.Message));
     }
 
-    private void ReadNext() => _stream.ReadAsync(FrameStream.RequestLimit, _stopped.Token).PipeTo(
+    private void ReadNext() => _stream.ReadAsync(FrameStream.MaxRequestBytes, _stopped.Token).PipeTo(
         Self,
-        success: message => message == null ? new Broken(null) : new Request(message),
-        failure: e => new Broken(e.Message));
+        success: message => message == null ? new ConnectionLost(null) : new Request(message),
+        failure: e => new ConnectionLost(e.Message));
 
-    /// <param name="reason">Null when the client closed as it should.</param>
-    private void Leave(string? reason)
+    /// <param name="reason">Null if the client closed the connection normally.</param>
+    private void Disconnect(string? reason)
     {
         if (reason != null)
             _log.Debug("a client was disconnected: {0}", reason);
         Context.Stop(Self);
     }
 
-    /// <summary>To the listener: a command runs.</summary>
+    /// <summary>Sent to the listener when a command starts.</summary>
     internal sealed class Busy : INoSerializationVerificationNeeded
     {
         public static readonly Busy Instance = new();
     }
 
-    /// <summary>To the listener: the command is done, and no other has been asked for.</summary>
+    /// <summary>Sent to the listener when a command has finished and no other is pending.</summary>
     internal sealed class Idle : INoSerializationVerificationNeeded
     {
         public static readonly Idle Instance = new();
@@ -159,7 +159,7 @@ internal sealed class ConnectionActor : ReceiveActor
 
     private sealed record Request(WireMessage Message) : INoSerializationVerificationNeeded;
 
-    private sealed record Broken(string? Reason) : INoSerializationVerificationNeeded;
+    private sealed record ConnectionLost(string? Reason) : INoSerializationVerificationNeeded;
 
     private sealed class Written : INoSerializationVerificationNeeded
     {

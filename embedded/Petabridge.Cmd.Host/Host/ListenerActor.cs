@@ -6,28 +6,28 @@ using HaActors.PbmProtocol;
 namespace Petabridge.Cmd.Host;
 
 /// <summary>
-/// One for each PetabridgeCmd that was started. Owns its socket and a ConnectionActor for each client. Nobody keeps others out by being silent:
-/// when all places are taken, whoever has waited longest without a request gives way.
+/// Owns the listening socket of a started PetabridgeCmd, and a ConnectionActor for each client. Idle clients cannot lock others out: at the
+/// connection limit, the client that has been idle longest is evicted.
 /// </summary>
 internal sealed class ListenerActor : ReceiveActor, IWithTimers
 {
-    /// <summary>Clients at a time. Chosen: people and scripts of one site; each costs a socket and a few actors.</summary>
-    private const int ConnectionLimit = 32;
+    /// <summary>Sized for the operators and scripts of one site. Each client costs a socket and a few actors.</summary>
+    private const int MaxConnections = 32;
 
-    /// <summary>After a failed accept, for one because descriptors have run out.</summary>
+    /// <summary>The delay after a failed accept, for example when file descriptors have run out.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>Between two log lines about clients that were turned away; they come as fast as somebody likes.</summary>
+    /// <summary>The minimum time between log lines about rejected clients, which can arrive at any rate.</summary>
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
 
     private readonly Socket _socket;
     private readonly IReadOnlyDictionary<string, CommandPaletteHandler> _handlers;
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
-    /// <summary>Clients that have asked for nothing, or have had their answer, those of the longest wait first.</summary>
-    private readonly List<IActorRef> _waiting = [];
-    private long? _reported;
-    private int _turnedAway;
+    /// <summary>The clients without a running command, longest idle first.</summary>
+    private readonly List<IActorRef> _idleClients = [];
+    private long? _lastReportAt;
+    private int _rejectedCount;
 
     public ListenerActor(Socket socket, IReadOnlyDictionary<string, CommandPaletteHandler> handlers)
     {
@@ -37,9 +37,9 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
             Accept();
             Serve(accepted.Socket);
         });
-        Receive<ConnectionActor.Busy>(_ => _waiting.Remove(Sender));
-        Receive<ConnectionActor.Idle>(_ => _waiting.Add(Sender));
-        Receive<Terminated>(ended => _waiting.Remove(ended.ActorRef));
+        Receive<ConnectionActor.Busy>(_ => _idleClients.Remove(Sender));
+        Receive<ConnectionActor.Idle>(_ => _idleClients.Add(Sender));
+        Receive<Terminated>(ended => _idleClients.Remove(ended.ActorRef));
         Receive<AcceptFailed>(failed =>
         {
             _log.Warning("a client could not be accepted: {0}", failed.Reason);
@@ -55,14 +55,14 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
 
     protected override void PreStart() => Accept();
 
-    /// <summary>The socket outlives a restart; only the end of the system closes it.</summary>
+    /// <summary>The socket survives a restart and is closed only when the actor system terminates.</summary>
     protected override void PreRestart(Exception reason, object message)
     {
     }
 
     protected override void PostStop() => _socket.Dispose();
 
-    /// <summary>A connection that fails is over; it is never tried again.</summary>
+    /// <summary>A failed connection actor is stopped, never restarted.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Stop);
 
     private void Accept() => _socket.AcceptAsync().PipeTo(
@@ -72,48 +72,48 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
 
     private void Serve(Socket client)
     {
-        if (Context.GetChildren().Count() < ConnectionLimit || SendAway())
+        if (Context.GetChildren().Count() < MaxConnections || TryEvictIdleClient())
         {
-            _waiting.Add(Context.Watch(Context.ActorOf(ConnectionActor.Props(client, _handlers))));
+            _idleClients.Add(Context.Watch(Context.ActorOf(ConnectionActor.Props(client, _handlers))));
             return;
         }
 
-        ReportTurnedAway();
-        _ = TurnAwayAsync(client);
+        ReportRejection();
+        _ = RejectAsync(client);
     }
 
-    /// <summary>Ends the connection of whoever has waited longest for nothing. False: nobody does.</summary>
-    private bool SendAway()
+    /// <summary>Disconnects the client that has been idle longest. Returns false if no client is idle.</summary>
+    private bool TryEvictIdleClient()
     {
-        if (_waiting.FirstOrDefault() is not { } idler)
+        if (_idleClients.FirstOrDefault() is not { } idler)
             return false;
-        _waiting.Remove(idler);
+        _idleClients.Remove(idler);
         Context.Stop(idler);
         return true;
     }
 
-    private void ReportTurnedAway()
+    private void ReportRejection()
     {
-        _turnedAway++;
-        if (_reported is { } last && TimeProvider.System.GetElapsedTime(last) < ReportInterval)
+        _rejectedCount++;
+        if (_lastReportAt is { } last && TimeProvider.System.GetElapsedTime(last) < ReportInterval)
             return;
-        _log.Warning("clients turned away since the last report: {0}; {1} are connected", _turnedAway, ConnectionLimit);
-        (_reported, _turnedAway) = (TimeProvider.System.GetTimestamp(), 0);
+        _log.Warning("clients turned away since the last report: {0}; {1} are connected", _rejectedCount, MaxConnections);
+        (_lastReportAt, _rejectedCount) = (TimeProvider.System.GetTimestamp(), 0);
     }
 
-    private static async Task TurnAwayAsync(Socket socket)
+    private static async Task RejectAsync(Socket socket)
     {
         using var stream = new FrameStream(socket);
-        using var limit = new CancellationTokenSource(RetryDelay);
+        using var timeout = new CancellationTokenSource(RetryDelay);
         try
         {
-            await stream.WriteAsync(new Answer($"the node serves {ConnectionLimit} clients already; try again later", Final: true, AnswerKind.Failed), limit.Token).ConfigureAwait(false);
-            // Closing with the request unread would reset the connection and lose the answer.
-            await stream.ReadAsync(FrameStream.RequestLimit, limit.Token).ConfigureAwait(false);
+            await stream.WriteAsync(new Answer($"the node serves {MaxConnections} clients already; try again later", Final: true, AnswerKind.Failed), timeout.Token).ConfigureAwait(false);
+            // Closing with the request unread would reset the connection and lose the response.
+            await stream.ReadAsync(FrameStream.MaxRequestBytes, timeout.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or InvalidDataException or OperationCanceledException)
         {
-            // The client has gone; it is turned away all the same.
+            // The client has already disconnected.
         }
     }
 

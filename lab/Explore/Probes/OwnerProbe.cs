@@ -24,7 +24,7 @@ internal sealed class OwnerProbe(IReadOnlyList<LabNode> nodes, IReadOnlyList<str
     public void Run(CancellationToken stop)
     {
         using var socket = LabNative.OpenArpSocket("eth0");
-        var requests = addresses.Select(address => ArpWatch.Request(_ownMac, Own, IPAddress.Parse(address))).ToList();
+        var requests = addresses.Select(address => ArpConflictProbe.Request(_ownMac, Own, IPAddress.Parse(address))).ToList();
         while (!stop.IsCancellationRequested)
         {
             var time = Clock.Now;

@@ -49,7 +49,7 @@ internal sealed class SiteProbes : IDisposable
     /// <summary>A starved server or client would look like a node that does not serve.</summary>
     private static NamespaceThread StartRealTime(string host, Action body) => NamespaceThread.Start(host, () =>
     {
-        LabNative.HurryThread();
+        LabNative.SetRealTimePriority();
         body();
     });
 }

@@ -40,7 +40,7 @@ internal sealed class StallProbe(Func<IEnumerable<int>> nodeProcesses)
     private TimeSpan LongestWait()
     {
         var before = _waited;
-        _waited = ProcessorShare.ByThread(nodeProcesses()).ToDictionary(pair => pair.Thread, pair => pair.Share.Waited);
+        _waited = CpuSchedulingStats.ByThread(nodeProcesses()).ToDictionary(pair => pair.Thread, pair => pair.Share.Waited);
         return _waited.Select(pair => pair.Value - before.GetValueOrDefault(pair.Key, pair.Value)).DefaultIfEmpty().Max();
     }
 }

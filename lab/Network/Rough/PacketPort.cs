@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace HaActors.Lab.Network.Rough;
 
 /// <summary>
-/// All frames of one interface in the calling thread's namespace, packet(7). What the kernel put off for the hardware (checksums,
-/// segmentation) stands in a header before each frame, PACKET_VNET_HDR, and is handed on with it. One thread.
+/// Sends and receives all frames of one interface in the calling thread's namespace (packet(7)). Each frame has a PACKET_VNET_HDR header
+/// that describes pending offloads (checksums, segmentation) and is forwarded with it. Not thread-safe.
 /// </summary>
 internal sealed partial class PacketPort : IDisposable
 {
@@ -32,7 +32,7 @@ internal sealed partial class PacketPort : IDisposable
     }
 
     /// <summary>Waits until one of the ports has a frame.</summary>
-    public static void Wait(PacketPort[] ports, TimeSpan limit)
+    public static void Wait(PacketPort[] ports, TimeSpan timeout)
     {
         Span<PollEntry> entries = stackalloc PollEntry[ports.Length];
         for (var i = 0; i < ports.Length; i++)
@@ -40,15 +40,15 @@ internal sealed partial class PacketPort : IDisposable
             entries[i] = new PollEntry { Fd = ports[i]._fd, Events = 1 };      // POLLIN
         }
 
-        var time = new Time { Nanoseconds = limit > TimeSpan.Zero ? (long)(limit.TotalSeconds * 1e9) : 0 };
+        var time = new Time { Nanoseconds = timeout > TimeSpan.Zero ? (long)(timeout.TotalSeconds * 1e9) : 0 };
         _ = ppoll(ref MemoryMarshal.GetReference(entries), (ulong)entries.Length, in time, 0);
     }
 
-    /// <summary>Takes the next frame, with its header.</summary>
-    /// <returns>Bytes; 0: none is waiting.</returns>
+    /// <summary>Receives the next frame, with its header.</summary>
+    /// <returns>The length in bytes, or 0 if no frame is waiting.</returns>
     public int Receive(Span<byte> packet) => (int)Math.Max(0, recv(_fd, ref MemoryMarshal.GetReference(packet), (nuint)packet.Length, 0));
 
-    /// <summary>Sends a frame with its header; one that the interface does not take is lost.</summary>
+    /// <summary>Sends a frame with its header. The frame is dropped if the interface does not accept it.</summary>
     public void Send(ReadOnlySpan<byte> packet) => _ = send(_fd, in MemoryMarshal.GetReference(packet), (nuint)packet.Length, 0);
 
     public void Dispose()
@@ -81,7 +81,7 @@ internal sealed partial class PacketPort : IDisposable
     private static partial nint send(int fd, in byte buffer, nuint length, int flags);
 
     [LibraryImport("libc")]
-    private static partial int ppoll(ref PollEntry entries, ulong count, in Time limit, nint signals);
+    private static partial int ppoll(ref PollEntry entries, ulong count, in Time timeout, nint signals);
 
     [LibraryImport("libc")]
     private static partial int close(int fd);

@@ -10,7 +10,7 @@ using HaActors.Net.Tracking;
 
 namespace HaActors.Actors.Admin;
 
-/// <summary>Answers the operators' questions from what the guardian feeds it. One per node, created by the guardian.</summary>
+/// <summary>Serves operator queries from the state that the guardian forwards to it. One per node, created by the guardian.</summary>
 public sealed class AdminActor : ReceiveActor
 {
     private readonly Dictionary<string, VipMessages.VipStateChanged> _vips = [];
@@ -22,26 +22,26 @@ public sealed class AdminActor : ReceiveActor
     private readonly ConfigComparison _configs = new();
     private readonly LocalStatus _status;
     private readonly TimeProvider _time;
-    private TrafficMessages.ClusterTraffic _everywhere = TrafficMessages.ClusterTraffic.None;
+    private TrafficMessages.ClusterTraffic _clusterTraffic = TrafficMessages.ClusterTraffic.None;
     private DataPlaneCounters _counters = new([], []);
     private ServiceSettings _settings;
-    private ClusterPicture? _picture;
-    private GapTimes _gaps = GapTimes.None;
+    private ClusterSnapshot? _snapshot;
+    private FailoverGapHistogram _gaps = FailoverGapHistogram.None;
 
     public AdminActor(ServiceSettings settings, LocalStatus status, TimeProvider time)
     {
         (_settings, _status, _time) = (settings, status, time);
 
-        Receive<ClusterPicture>(OnPicture);
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<StatusMessages.GetConfigKeys>(request => ReplyIfAny(ConfigComparison.Page(_settings.Fingerprint, request)));
         Receive<StatusMessages.ConfigKeys>(page => ReplyIfAny(_configs.Add(page)));
         Receive<ClusterMessages.Unreadable>(_ => { });
-        Receive<VipMessages.VipStateChanged>(VipStateChanged);
-        Receive<SpreadMessages.SlotsDealt>(dealt => _slots[dealt.Vip] = dealt.Shares);
+        Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
+        Receive<SpreadMessages.SlotsAssigned>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<HealthMessages.BackendChanged>(changed => _backends[changed.Backend] = changed);
         Receive<TrafficMessages.BackendTraffic>(traffic => _traffic[traffic.Backend] = traffic);
 
-        Receive<ReloadMessages.BackendsReplaced>(BackendsReplaced);
+        Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
         Receive<TrackMessages.TrackChanged>(changed => _tracks[changed.State.Name] = changed.State);
 
         Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.Tracks(_settings, _tracks, time)));
@@ -51,20 +51,20 @@ public sealed class AdminActor : ReceiveActor
             {
                 Servers = HaproxyServerDetails.Of(_settings, _backends),
             }));
-        Receive<TrafficMessages.ClusterTraffic>(traffic => _everywhere = traffic);
+        Receive<TrafficMessages.ClusterTraffic>(traffic => _clusterTraffic = traffic);
 
         Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(Vips()) { Gaps = _gaps }));
-        Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.Nodes(_settings, _picture, time)));
-        Receive<AdminMessages.GetServers>(_ => Sender.Tell(ClusterTables.Servers(_settings, _backends, _traffic, _everywhere)));
-        Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.Traffic(_settings, _everywhere, get.WithServers)));
-        Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.Health(_settings, _picture)));
+        Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.Nodes(_settings, _snapshot, time)));
+        Receive<AdminMessages.GetServers>(_ => Sender.Tell(ClusterTables.Servers(_settings, _backends, _traffic, _clusterTraffic)));
+        Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.Traffic(_settings, _clusterTraffic, get.WithServers)));
+        Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.Health(_settings, _snapshot)));
         Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(Problems())));
         Receive<AdminMessages.GetOverview>(_ => Sender.Tell(new AdminMessages.Overview(
             Vips(),
-            ClusterTables.Nodes(_settings, _picture, time).Rows,
-            ClusterTables.Servers(_settings, _backends, _traffic, _everywhere).Rows,
-            ClusterTables.Health(_settings, _picture).Rows,
-            TrafficTables.Traffic(_settings, _everywhere).Rows)
+            ClusterTables.Nodes(_settings, _snapshot, time).Rows,
+            ClusterTables.Servers(_settings, _backends, _traffic, _clusterTraffic).Rows,
+            ClusterTables.Health(_settings, _snapshot).Rows,
+            TrafficTables.Traffic(_settings, _clusterTraffic).Rows)
         {
             Problems = Problems(),
         }));
@@ -73,16 +73,16 @@ public sealed class AdminActor : ReceiveActor
     public static Props Props(ServiceSettings settings, LocalStatus status, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new AdminActor(settings, status, time));
 
-    private Observation Observe(ClusterPicture picture) => new(_settings, picture, _status.Wire.Current, _time);
+    private Observation Observe(ClusterSnapshot snapshot) => new(_settings, snapshot, _status.Wire.Current, _time);
 
-    // Pictures come at least once a second, which also repeats a request whose reply was lost.
-    private void OnPicture(ClusterPicture picture)
+    // Snapshots arrive at least once a second, so a request whose reply was lost is sent again here.
+    private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        _picture = picture;
-        _status.Membership.Update(picture.View.SelfIsUp);
-        _conflicts.Update(picture, _time.GetTimestamp());
-        foreach (var (node, request) in _configs.Update(Observe(picture)))
-            Context.OnNode(picture.View.Nodes[node].Address).Tell(request);
+        _snapshot = snapshot;
+        _status.Membership.Update(snapshot.View.SelfIsUp);
+        _conflicts.Update(snapshot, _time.GetTimestamp());
+        foreach (var (node, request) in _configs.Update(Observe(snapshot)))
+            Context.OnNode(snapshot.View.Nodes[node].Address).Tell(request);
     }
 
     private void ReplyIfAny(IClusterMessage? reply)
@@ -93,27 +93,27 @@ public sealed class AdminActor : ReceiveActor
 
     private ImmutableArray<AdminMessages.VipRow> Vips()
     {
-        var rows = ClusterTables.Vips(_settings, _picture, _vips, _slots).Rows;
-        return _picture is null ? rows : ObservedOwners.Complete(rows, Observe(_picture));
+        var rows = ClusterTables.Vips(_settings, _snapshot, _vips, _slots).Rows;
+        return _snapshot is null ? rows : ObservedOwners.Complete(rows, Observe(_snapshot));
     }
 
     private ImmutableArray<StatusMessages.ProblemRow> Problems()
     {
-        if (_picture is null)
+        if (_snapshot is null)
             return [];
 
-        var seen = Observe(_picture);
+        var seen = Observe(_snapshot);
         return
         [
             .. _conflicts.Rows(seen),
             .. OwnerProblems.Rows(seen),
             .. NetworkProblems.Rows(seen, _status.Membership.TimeOutside),
             .. _configs.Rows(seen),
-            .. ReportedProblems.Rows(_picture),
+            .. ReportedProblems.Rows(_snapshot),
         ];
     }
 
-    private void BackendsReplaced(ReloadMessages.BackendsReplaced replaced)
+    private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
     {
         _settings = replaced.Next;
         foreach (var backend in replaced.Changed)
@@ -123,7 +123,7 @@ public sealed class AdminActor : ReceiveActor
         }
     }
 
-    private void VipStateChanged(VipMessages.VipStateChanged changed)
+    private void OnVipStateChanged(VipMessages.VipStateChanged changed)
     {
         if (changed is { State: VipState.Master, GapMs: >= 0 } && _vips.TryGetValue(changed.Vip, out var before) && before.State != VipState.Master)
             _gaps = _gaps.With(changed.GapMs / 1000);

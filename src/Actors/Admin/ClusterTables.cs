@@ -8,79 +8,79 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Admin;
 
-/// <summary>The operators' tables, as pure functions of what a node knows.</summary>
+/// <summary>Builds the operator tables as pure functions of the node's state.</summary>
 public static class ClusterTables
 {
-    /// <summary>Every configured VIP with its owner as that reports itself, and this node's own part in it.</summary>
+    /// <summary>Lists every configured VIP with its self-reported owner and this node's own state for it.</summary>
     public static AdminMessages.VipTable Vips(
         ServiceSettings settings,
-        ClusterPicture? picture,
+        ClusterSnapshot? snapshot,
         IReadOnlyDictionary<string, VipMessages.VipStateChanged> own,
         IReadOnlyDictionary<string, ImmutableArray<SpreadMessages.SlotShare>>? slots = null)
     {
-        var owners = picture?.Owners() ?? ImmutableDictionary<string, string>.Empty;
-        var foreign = picture?.Foreign();
+        var owners = snapshot?.Owners() ?? ImmutableDictionary<string, string>.Empty;
+        var foreign = snapshot?.ExternalMasters();
         return new AdminMessages.VipTable([.. settings.Vips.OrderBy(vip => vip.Name, StringComparer.Ordinal).Select(Row)]);
 
         AdminMessages.VipRow Row(VipSettings vip)
         {
             var machine = own.GetValueOrDefault(vip.Name);
-            // A node that is out of the cluster knows at least of itself.
+            // A node outside the cluster still knows its own state.
             var owner = owners.GetValueOrDefault(vip.Name) ?? (machine?.State == VipState.Master ? settings.Node.Name : null);
             var claim = owner is null ? null
-                : picture?.Reports.GetValueOrDefault(owner)?.Owned.FirstOrDefault(owned => owned.Vip == vip.Name)
+                : snapshot?.Reports.GetValueOrDefault(owner)?.Owned.FirstOrDefault(owned => owned.Vip == vip.Name)
                 ?? new ClusterMessages.OwnedVip(vip.Name, machine!.Since.ToUnixTimeMilliseconds(), machine.Cause);
-            var lack = machine is { State: VipState.Initialize, IsClosed: false } ? machine.Cause : null;
-            var stranger = owner is null ? foreign?.GetValueOrDefault(vip.Name) : null;
-            var cause = stranger is null ? claim?.Cause : Words.Of(stranger);
-            var shares = slots is not null && slots.TryGetValue(vip.Name, out var dealt) ? SpreadMembers.Counted(vip.Name, picture, dealt) : [];
+            var localFault = machine is { State: VipState.Initialize, IsShutDown: false } ? machine.Cause : null;
+            var externalMaster = owner is null ? foreign?.GetValueOrDefault(vip.Name) : null;
+            var cause = externalMaster is null ? claim?.Cause : DisplayText.Of(externalMaster);
+            var shares = slots is not null && slots.TryGetValue(vip.Name, out var dealt) ? SpreadMembers.WithConnectionCounts(vip.Name, snapshot, dealt) : [];
             return new AdminMessages.VipRow(
                 vip.Name,
                 string.Join(' ', vip.Addresses),
-                owner ?? stranger?.Address ?? "",
-                Words.Of(machine?.State ?? VipState.Initialize),
+                owner ?? externalMaster?.Address ?? "",
+                DisplayText.Of(machine?.State ?? VipState.Initialize),
                 machine?.Priority ?? 0,
-                string.Join(' ', picture?.Plan.Rankings.GetValueOrDefault(vip.Name)?.Nodes ?? []),
-                claim is null ? "" : Words.Of(DateTimeOffset.FromUnixTimeMilliseconds(claim.SinceUnixMs)),
-                cause is null ? lack ?? "" : lack is null ? cause : $"{cause}; here: {lack}")
+                string.Join(' ', snapshot?.Plan.Rankings.GetValueOrDefault(vip.Name)?.Nodes ?? []),
+                claim is null ? "" : DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(claim.SinceUnixMs)),
+                cause is null ? localFault ?? "" : localFault is null ? cause : $"{cause}; here: {localFault}")
             {
                 Link = vip.VirtualMac is { } virtualMac ? $"{virtualMac.Link} {vip.RouterMac}" : vip.Interface,
-                Pin = picture?.Pins.GetValueOrDefault(vip.Name) ?? "",
+                Pin = snapshot?.Pins.GetValueOrDefault(vip.Name) ?? "",
                 Slots = string.Join(' ', shares.Where(share => share.Slots > 0).Select(share => $"{share.Node}:{share.Slots}")),
                 Connections = string.Join(' ', shares.Where(share => share.Slots > 0 || share.Connections > 0).Select(share => $"{share.Node}:{share.Connections}")),
             };
         }
     }
 
-    /// <summary>Every member of the cluster, and who should be one; this node also while it is none.</summary>
-    public static AdminMessages.NodeTable Nodes(ServiceSettings settings, ClusterPicture? picture, TimeProvider time)
+    /// <summary>Lists the cluster members and the nodes that should be members. Includes this node even if it is not a member.</summary>
+    public static AdminMessages.NodeTable Nodes(ServiceSettings settings, ClusterSnapshot? snapshot, TimeProvider time)
     {
-        var owned = (picture?.Owners() ?? ImmutableDictionary<string, string>.Empty).CountBy(pair => pair.Value).ToDictionary();
-        var rows = picture?.View.Nodes.Values.Select(node => NodeRow(
-            picture,
+        var owned = (snapshot?.Owners() ?? ImmutableDictionary<string, string>.Empty).CountBy(pair => pair.Value).ToDictionary();
+        var rows = snapshot?.View.Nodes.Values.Select(node => NodeRow(
+            snapshot,
             time,
             node.Name,
             $"{node.Address.Host}:{node.Address.Port}",
-            !node.Reachable ? "unreachable" : picture.Stale.Contains(node.Name) ? "silent" : Words.Of(node.Status),
-            picture.Reports.GetValueOrDefault(node.Name)?.Weight ?? 0,
+            !node.Reachable ? "unreachable" : snapshot.Stale.Contains(node.Name) ? "silent" : DisplayText.Of(node.Status),
+            snapshot.Reports.GetValueOrDefault(node.Name)?.Weight ?? 0,
             owned.GetValueOrDefault(node.Name)) is var row && node.IsLeaving ? row with { Drained = true } : row).ToList() ?? [];
         if (rows.All(row => row.Name != settings.Node.Name))
-            rows.Add(Alone(settings, picture, time));
-        if (picture is not null)
-            rows.AddRange(AbsentNodes.Of(settings, picture).Select(lost => Down(picture, lost)));
+            rows.Add(JoiningSelfRow(settings, snapshot, time));
+        if (snapshot is not null)
+            rows.AddRange(AbsentNodes.Of(settings, snapshot).Select(lost => DownNodeRow(snapshot, lost)));
         return new AdminMessages.NodeTable([.. rows.OrderBy(row => row.Name, StringComparer.Ordinal)]);
     }
 
-    /// <summary>Every server as this node sees it, with the sessions of all nodes; its own are those of the moment.</summary>
+    /// <summary>Lists every server as this node sees it, with the sessions of all nodes. This node's session counts are current.</summary>
     public static AdminMessages.ServerTable Servers(
         ServiceSettings settings,
         IReadOnlyDictionary<string, HealthMessages.BackendChanged> backends,
         IReadOnlyDictionary<string, TrafficMessages.BackendTraffic> traffic,
-        TrafficMessages.ClusterTraffic everywhere)
+        TrafficMessages.ClusterTraffic clusterTraffic)
     {
         var own = traffic.Values.SelectMany(counted => counted.Servers, (counted, entry) => (counted.Backend, Entry: entry))
             .ToDictionary(each => (each.Backend, each.Entry.Server), each => each.Entry);
-        var others = new TrafficIndex([.. everywhere.Reports.Where(report => report.Node != settings.Node.Name)]);
+        var others = new TrafficIndex([.. clusterTraffic.Reports.Where(report => report.Node != settings.Node.Name)]);
         var rows = from backend in settings.Backends
                    where backends.ContainsKey(backend.Name)
                    from server in backends[backend.Name].Servers
@@ -89,15 +89,15 @@ public static class ClusterTables
                        backend.Name,
                        server.Server,
                        server.Address,
-                       Words.Of(server.State),
-                       server.Admin.Word(),
-                       Words.Of(server.Last),
+                       DisplayText.Of(server.State),
+                       server.Admin.ToKeyword(),
+                       DisplayText.Of(server.Last),
                        server.Weight,
                        nodes.Sum(node => node.Sessions),
                        nodes.Sum(node => node.Total))
                    {
                        PerNode = string.Join(' ', nodes.Select(node => $"{node.Node}:{node.Sessions}/{node.Total}")),
-                       Since = Words.Of(server.Since),
+                       Since = DisplayText.Of(server.Since),
                        Downs = server.History?.Downs ?? 0,
                        FailedChecks = server.FailedChecks,
                    };
@@ -107,51 +107,51 @@ public static class ClusterTables
         {
             var entry = own.GetValueOrDefault((backend, server));
             return others.Of(backend, server)
-                .Select(each => (each.Node, each.Entry.Sessions, each.Entry.Total + everywhere.Before.GetValueOrDefault((each.Node, backend, server))))
+                .Select(each => (each.Node, each.Entry.Sessions, each.Entry.Total + clusterTraffic.Before.GetValueOrDefault((each.Node, backend, server))))
                 .Append((settings.Node.Name, entry?.Sessions ?? 0, entry?.Total ?? 0));
         }
     }
 
-    /// <summary>Every node's verdict on every server of the checked backends.</summary>
-    public static AdminMessages.HealthTable Health(ServiceSettings settings, ClusterPicture? picture)
+    /// <summary>Lists each node's health state for every server of the checked backends.</summary>
+    public static AdminMessages.HealthTable Health(ServiceSettings settings, ClusterSnapshot? snapshot)
     {
         var rows = from backend in settings.Backends
                    let watched = backend.Servers.Where(server => backend.IsChecked(server) || server.Health.Agent is not null).Select(server => server.Name).ToHashSet()
-                   from report in picture?.Health.Pieces.Where(report => report.Backend == backend.Name && (report.Node == settings.Node.Name || picture.IsHeard(report.Node))) ?? []
-                   from verdict in report.Servers
-                   where watched.Contains(verdict.Server)
+                   from report in snapshot?.Health.Pages.Where(report => report.Backend == backend.Name && (report.Node == settings.Node.Name || snapshot.HasCurrentReport(report.Node))) ?? []
+                   from health in report.Servers
+                   where watched.Contains(health.Server)
                    select new AdminMessages.HealthRow(
                        report.Backend,
-                       verdict.Server,
+                       health.Server,
                        report.Node,
-                       verdict.State,
-                       verdict.Check,
-                       verdict.Detail,
-                       Math.Round(verdict.DurationMs, 3),
-                       Words.Of(DateTimeOffset.FromUnixTimeMilliseconds(verdict.SinceUnixMs)));
+                       health.State,
+                       health.Check,
+                       health.Detail,
+                       Math.Round(health.DurationMs, 3),
+                       DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(health.SinceUnixMs)));
         return new AdminMessages.HealthTable([.. rows.OrderBy(row => row.Backend).ThenBy(row => row.Server).ThenBy(row => row.Node)]);
     }
 
-    private static AdminMessages.NodeRow Alone(ServiceSettings settings, ClusterPicture? picture, TimeProvider time) => NodeRow(
-        picture,
+    private static AdminMessages.NodeRow JoiningSelfRow(ServiceSettings settings, ClusterSnapshot? snapshot, TimeProvider time) => NodeRow(
+        snapshot,
         time,
         settings.Node.Name,
-        picture is null ? "" : $"{picture.View.Self.Host}:{picture.View.Self.Port}",
+        snapshot is null ? "" : $"{snapshot.View.Self.Host}:{snapshot.View.Self.Port}",
         "joining",
         settings.Node.Weight,
-        picture?.Reports.GetValueOrDefault(settings.Node.Name)?.Owned.Length ?? 0);
+        snapshot?.Reports.GetValueOrDefault(settings.Node.Name)?.Owned.Length ?? 0);
 
-    // Its counters stay where they were, for what sums them up.
-    private static AdminMessages.NodeRow Down(ClusterPicture picture, Absence lost)
+    // A down node keeps its last counter values, for consumers that sum them.
+    private static AdminMessages.NodeRow DownNodeRow(ClusterSnapshot snapshot, Absence lost)
     {
-        var last = picture.LastReports.GetValueOrDefault(lost.Node);
+        var last = snapshot.LastReports.GetValueOrDefault(lost.Node);
         return new AdminMessages.NodeRow(
             lost.Node,
             lost.Address,
-            Words.Of(MemberStatus.Down),
+            DisplayText.Of(MemberStatus.Down),
             last?.Weight ?? 0,
             0,
-            picture.Drains.Contains(lost.Node),
+            snapshot.Drains.Contains(lost.Node),
             0,
             last?.Load?.BytesIn ?? 0,
             last?.Load?.BytesOut ?? 0,
@@ -162,27 +162,27 @@ public static class ClusterTables
         {
             LateWakeUps = last?.Wire?.LateWakeUps ?? 0,
             WorstLateMs = last?.Wire?.WorstLateMs ?? 0,
-            DownSince = lost.UnixMs == 0 ? "" : Words.Of(DateTimeOffset.FromUnixTimeMilliseconds(lost.UnixMs)),
+            DownSince = lost.UnixMs == 0 ? "" : DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(lost.UnixMs)),
         };
     }
 
     private static AdminMessages.NodeRow NodeRow(
-        ClusterPicture? picture, TimeProvider time, string name, string address, string status, int weight, int vips)
+        ClusterSnapshot? snapshot, TimeProvider time, string name, string address, string status, int weight, int vips)
     {
-        var report = picture?.Reports.GetValueOrDefault(name);
+        var report = snapshot?.Reports.GetValueOrDefault(name);
         return new AdminMessages.NodeRow(
             name,
             address,
             status,
             weight,
             vips,
-            report?.Drained == true || picture?.Drains.Contains(name) == true,
+            report?.Drained == true || snapshot?.Drains.Contains(name) == true,
             report?.Load?.Sessions ?? 0,
             report?.Load?.BytesIn ?? 0,
             report?.Load?.BytesOut ?? 0,
             report?.Revision ?? 0,
             report?.Epoch ?? 0,
-            picture?.HeardAt.TryGetValue(name, out var heard) == true ? Math.Round(time.GetElapsedTime(heard).TotalSeconds, 1) : null,
+            snapshot?.ReceivedAt.TryGetValue(name, out var heard) == true ? Math.Round(time.GetElapsedTime(heard).TotalSeconds, 1) : null,
             string.Join(' ', report?.Load?.Unreachable ?? []))
         {
             LateWakeUps = report?.Wire?.LateWakeUps ?? 0,

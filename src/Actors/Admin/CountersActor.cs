@@ -8,48 +8,50 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Admin;
 
 /// <summary>
-/// Counts what the engine and the serializer tell the event stream about messages and connections that came to nothing, and shows it
-/// beside the counters of the redundancy thread. What the engine does not tell cannot be counted: Akka.NET has strangers on its port in
-/// the log only. One per node, created by the guardian; the counts outlive it.
+/// Counts the lost messages and failed connections that Akka and the serializer publish on the event stream, and reports them with the
+/// counters of the redundancy thread. Unpublished events cannot be counted: Akka.NET only logs unauthenticated peers on its port. One per
+/// node, created by the guardian; the counts outlive the actor.
 /// </summary>
 public sealed class CountersActor : ReceiveActor
 {
-    private static readonly Type[] Told =
+    private static readonly Type[] SubscribedEvents =
         [typeof(AssociationErrorEvent), typeof(ClusterMessages.Unreadable), typeof(DeadLetter), typeof(Dropped), typeof(UnhandledMessage), typeof(Warning), typeof(Error)];
 
-    // By Http2Offence.
-    private static readonly string[] Offences =
+    // Indexed by Http2Abuse.
+    private static readonly string[] Http2AbuseLabels =
         ["http2 against its rules", "http2 resets", "http2 settings and pings", "http2 empty frames", "http2 endless headers"];
 
-    private readonly Tally _tally;
+    private readonly EventTally _tally;
     private readonly IRedundancyEngine _redundancy;
     private readonly IDataPlane _dataPlane;
 
-    public CountersActor(Tally tally, IRedundancyEngine redundancy, IDataPlane dataPlane)
+    public CountersActor(EventTally tally, IRedundancyEngine redundancy, IDataPlane dataPlane)
     {
         (_tally, _redundancy, _dataPlane) = (tally, redundancy, dataPlane);
-        Receive<AssociationErrorEvent>(failed => tally.Count("connections", failed.IsInbound ? "refused" : "failed", KindOf(failed.Cause.Message)));
-        Receive<ClusterMessages.Unreadable>(message => tally.Count("messages", "unreadable", message.Manifest));
-        Receive<DeadLetter>(letter => tally.Count("messages", "undelivered", letter.Message.GetType().Name));
-        Receive<Dropped>(letter => tally.Count("messages", "dropped", letter.Message.GetType().Name));
-        Receive<UnhandledMessage>(letter => tally.Count("messages", "unhandled", letter.Message.GetType().Name));
+        Receive<AssociationErrorEvent>(failed => tally.Increment("connections", failed.IsInbound ? "refused" : "failed", KindOf(failed.Cause.Message)));
+        Receive<ClusterMessages.Unreadable>(message => tally.Increment("messages", "unreadable", message.Manifest));
+        Receive<DeadLetter>(letter => tally.Increment("messages", "undelivered", letter.Message.GetType().Name));
+        Receive<Dropped>(letter => tally.Increment("messages", "dropped", letter.Message.GetType().Name));
+        Receive<UnhandledMessage>(letter => tally.Increment("messages", "unhandled", letter.Message.GetType().Name));
         Receive<Warning>(logged => CountLog(logged, "warning"));
         Receive<Error>(logged => CountLog(logged, "error"));
         Receive<AdminMessages.GetCounters>(_ => Sender.Tell(Table()));
     }
 
-    public static Props Props(Tally tally, IRedundancyEngine redundancy, IDataPlane dataPlane) =>
+    public static Props Props(EventTally tally, IRedundancyEngine redundancy, IDataPlane dataPlane) =>
         Akka.Actor.Props.Create(() => new CountersActor(tally, redundancy, dataPlane));
 
     protected override void PreStart()
     {
-        foreach (var type in Told)
+        foreach (var type in SubscribedEvents)
             Context.System.EventStream.Subscribe(Self, type);
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
 
-    /// <summary>The words before what differs from case to case: details follow a colon or stand in brackets, addresses have a scheme.</summary>
+    /// <summary>
+    /// Returns the fixed prefix of an error message. It ends where the details start: at a colon, a bracket or the scheme of an address.
+    /// </summary>
     public static string KindOf(string cause)
     {
         var end = cause.IndexOfAny([':', '[', '(', '\n']);
@@ -63,11 +65,11 @@ public sealed class CountersActor : ReceiveActor
         return words.TrimEnd();
     }
 
-    // Only the engine's: what the product's own actors log has counters or tables of its own.
+    // Counts only Akka's log events. Events of the product's actors have their own counters or tables.
     private void CountLog(LogEvent logged, string kind)
     {
         if (logged.LogClass?.Namespace?.StartsWith("Akka", StringComparison.Ordinal) == true)
-            _tally.Count("log", kind, logged.Cause is null ? logged.LogClass.Name : $"{logged.LogClass.Name} {logged.Cause.GetType().Name}");
+            _tally.Increment("log", kind, logged.Cause is null ? logged.LogClass.Name : $"{logged.LogClass.Name} {logged.Cause.GetType().Name}");
     }
 
     private AdminMessages.CounterTable Table()
@@ -91,7 +93,7 @@ public sealed class CountersActor : ReceiveActor
             new("clients", "ended", "asked for nothing", traffic.Frontends.Sum(frontend => frontend.OutcomeOf(SessionOutcome.GaveWay))),
             new("clients", "ended", "no request in time", traffic.Frontends.Sum(frontend => frontend.OutcomeOf(SessionOutcome.RequestTimeout))),
             new("clients", "ended", "half a body", traffic.Frontends.Sum(frontend => frontend.HalfBodies)),
-            .. Offences.Select((reason, i) => new AdminMessages.CounterRow("clients", "ended", reason, traffic.Frontends.Sum(frontend => frontend.Offences[i]))),
+            .. Http2AbuseLabels.Select((reason, i) => new AdminMessages.CounterRow("clients", "ended", reason, traffic.Frontends.Sum(frontend => frontend.Offences[i]))),
             .. _tally.Read().Select(counter => new AdminMessages.CounterRow(counter.Area, counter.Kind, counter.Reason, counter.Count)),
         ];
         return new AdminMessages.CounterTable(

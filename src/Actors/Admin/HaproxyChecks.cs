@@ -7,11 +7,11 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Admin;
 
-/// <summary>What HAProxy's statistics say of checks, and of how long things are as they are.</summary>
+/// <summary>Computes the HAProxy statistics columns for health checks and state changes.</summary>
 internal static partial class HaproxyChecks
 {
-    /// <summary>Of a server.</summary>
-    /// <param name="state">Null: nothing is known of it.</param>
+    /// <summary>Returns the columns for a server.</summary>
+    /// <param name="state">Null if the server's state is unknown.</param>
     public static IEnumerable<(string Column, object Value)> Of(BackendSettings backend, ServerSettings server, HealthMessages.BackendServer? state, TimeProvider time)
     {
         foreach (var value in Of(state?.History, time))
@@ -20,20 +20,20 @@ internal static partial class HaproxyChecks
             yield return ("tracked", string.Join('/', server.Health.Track[0].Backend, server.Health.Track[0].Server));
         if (state is null || backend.CheckOf(server) is not { } check)
             yield break;
-        var (code, text) = Seen(state.Last);
+        var (code, text) = EffectiveResult(state.Last);
         yield return ("chkfail", state.FailedChecks);
         yield return ("check_status", code == ProbeCode.Unknown ? "INI" : code);
-        yield return ("check_desc", Meaning(code));
+        yield return ("check_desc", Describe(code));
         yield return ("check_duration", Math.Round(state.Last.Duration.TotalMilliseconds));
         yield return ("check_rise", check.Rise);
         yield return ("check_fall", check.Fall);
         yield return ("check_health", HealthOf(state.State, check));
         yield return ("last_chk", text);
-        if (Status().Match(text) is { Success: true } status)
+        if (StatusCodePattern().Match(text) is { Success: true } status)
             yield return ("check_code", int.Parse(status.Groups[1].Value, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Of a server or a whole backend.</summary>
+    /// <summary>Returns the state change columns for a server or a backend.</summary>
     public static IEnumerable<(string Column, object Value)> Of(ServerHistory? history, TimeProvider time) => history is null ? [] :
     [
         ("chkdown", history.Downs),
@@ -41,13 +41,13 @@ internal static partial class HaproxyChecks
         ("downtime", (long)history.DownTime(time).TotalSeconds),
     ];
 
-    /// <summary>A node that leaves the probes to others has their verdict as its detail: "h2: L4OK ...".</summary>
-    private static (ProbeCode Code, string Text) Seen(ProbeResult last) =>
-        last.Code == ProbeCode.Unknown && Relied().Match(last.Detail) is { Success: true } relied && Enum.TryParse<ProbeCode>(relied.Groups[1].Value, out var code)
+    /// <summary>A node that delegates probing has the peer's result in its detail text: "h2: L4OK ...".</summary>
+    private static (ProbeCode Code, string Text) EffectiveResult(ProbeResult last) =>
+        last.Code == ProbeCode.Unknown && PeerResultPattern().Match(last.Detail) is { Success: true } relied && Enum.TryParse<ProbeCode>(relied.Groups[1].Value, out var code)
             ? (code, last.Detail)
             : (last.Code, last.Detail);
 
-    // HAProxy's count: from 0, below rise it is down, and rise + fall - 1 is the best.
+    // HAProxy's health counter runs from 0 to rise + fall - 1. Below rise, the server is down.
     private static int HealthOf(HealthState state, CheckSettings check) => state switch
     {
         HealthState.Up or HealthState.Draining => check.Rise + check.Fall - 1,
@@ -56,7 +56,7 @@ internal static partial class HaproxyChecks
         _ => 0,
     };
 
-    private static string Meaning(ProbeCode code) => code switch
+    private static string Describe(ProbeCode code) => code switch
     {
         ProbeCode.L4OK => "Layer4 check passed",
         ProbeCode.L4TOUT => "Layer4 timeout",
@@ -76,10 +76,10 @@ internal static partial class HaproxyChecks
         _ => "Initializing",
     };
 
-    // Of HTTP, and of the protocols whose answers begin with a number.
+    // Matches the status code of HTTP and of protocols whose replies start with a number.
     [GeneratedRegex(@"^(?:HTTP/\S+ )?([1-5]\d\d)\b")]
-    private static partial Regex Status();
+    private static partial Regex StatusCodePattern();
 
     [GeneratedRegex(@"^[^ ]+: ([A-Z0-9]+)\b")]
-    private static partial Regex Relied();
+    private static partial Regex PeerResultPattern();
 }

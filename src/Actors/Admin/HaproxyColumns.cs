@@ -8,10 +8,12 @@ namespace HaActors.Actors.Admin;
 /// <param name="Type">str, u32, s32 or u64.</param>
 public sealed record HaproxyColumn(string Name, string Tag, string Type);
 
-/// <summary>The columns of HAProxy 2.6, in its order, with those of its statistics modules behind the dash; readers go by name or by number.</summary>
+/// <summary>
+/// The columns of HAProxy 2.6 in its order, with those of its statistics modules after the dash. Consumers select them by name or by index.
+/// </summary>
 public static class HaproxyColumns
 {
-    // What is not said is a counter.
+    // A column without a tag and type is a counter.
     private const string Text =
         "pxname:KNS:str svname:KNS:str qcur:MGP:u32 qmax:MMP:u32 scur:MGP:u32 smax:MMP:u32 slim:CLP:u32 stot bin bout dreq dresp ereq econ eresp wretr "
         + "wredis status:SGP:str weight:MaP:u32 act:SGP:u32 bck:SGP:u32 chkfail chkdown lastchg:MAP:u32 downtime:MAP:u32 qlimit:CGS:u32 pid:KGP:u32 "
@@ -32,8 +34,8 @@ public static class HaproxyColumns
     public static readonly ImmutableArray<HaproxyColumn> All =
         [.. Text.Split(' ').Select(column => column.Split(':')).Select(parts => parts.Length == 1 ? new HaproxyColumn(parts[0], "MCP", "u64") : new HaproxyColumn(parts[0], parts[1], parts[2]))];
 
-    private static readonly FrozenDictionary<string, int> Places = All.Select((column, i) => (column.Name, i)).ToFrozenDictionary(each => each.Name, each => each.i);
+    private static readonly FrozenDictionary<string, int> IndexByName = All.Select((column, i) => (column.Name, i)).ToFrozenDictionary(each => each.Name, each => each.i);
 
-    /// <summary>The value of a column in a line; empty: HAProxy has none there, nor have we.</summary>
-    public static string Of(this ImmutableArray<string> line, string column) => line[Places[column]];
+    /// <summary>Returns the value of a column in a line. It is empty where HAProxy has no value either.</summary>
+    public static string Of(this ImmutableArray<string> line, string column) => line[IndexByName[column]];
 }

@@ -6,13 +6,13 @@ namespace HaActors.Actors.Admin;
 /// <summary>HAProxy's statistics as text (HAProxy management.txt, section 9.1), for the tools that read it.</summary>
 public static class HaproxyCsv
 {
-    private static readonly string Head = $"# {string.Join(',', HaproxyColumns.All.Select(column => column.Name))},\n";
+    private static readonly string HeaderLine = $"# {string.Join(',', HaproxyColumns.All.Select(column => column.Name))},\n";
 
-    /// <summary>A header line, and then the others.</summary>
+    /// <summary>Renders the header line and the data lines.</summary>
     /// <param name="lines">Values in the order of <see cref="HaproxyColumns.All"/>.</param>
     public static string Render(IEnumerable<ImmutableArray<string>> lines)
     {
-        var text = new StringBuilder(Head);
+        var text = new StringBuilder(HeaderLine);
         foreach (var line in lines)
         {
             foreach (var value in line)
@@ -23,6 +23,6 @@ public static class HaproxyCsv
         return text.ToString();
     }
 
-    // As RFC 4180 has it, and HAProxy.
+    // Quotes as RFC 4180 specifies and as HAProxy does.
     private static string Quoted(string value) => value.AsSpan().ContainsAny(",\"\r\n") ? $"\"{value.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : value;
 }

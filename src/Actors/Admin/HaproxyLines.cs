@@ -8,14 +8,14 @@ using HaActors.Net.Proxy;
 namespace HaActors.Actors.Admin;
 
 /// <summary>
-/// What one node counts, in the columns and the meaning of HAProxy's statistics (HAProxy management.txt, section 9.1). Columns that we have nothing for
-/// are empty, as HAProxy leaves them.
+/// Maps one node's counters to the columns of HAProxy's statistics (HAProxy management.txt, section 9.1). Columns without a value are
+/// empty, as in HAProxy.
 /// </summary>
 public static class HaproxyLines
 {
-    private static readonly string[] Classes = ["hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx", "hrsp_5xx", "hrsp_other"];
+    private static readonly string[] StatusClassColumns = ["hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx", "hrsp_5xx", "hrsp_other"];
 
-    private static readonly string[] Timers = ["qtime", "ctime", "rtime", "ttime"];
+    private static readonly string[] TimerColumns = ["qtime", "ctime", "rtime", "ttime"];
 
     private static readonly ImmutableDictionary<BalanceAlgorithm, string> Algorithms = ImmutableDictionary<BalanceAlgorithm, string>.Empty
         .Add(BalanceAlgorithm.RoundRobin, "roundrobin")
@@ -32,9 +32,11 @@ public static class HaproxyLines
     private const int BackendType = 1;
     private const int ServerType = 2;
 
-    /// <summary>A line for every frontend, server and backend: values in the order of <see cref="HaproxyColumns.All"/>.</summary>
-    /// <param name="tables">What the checks say, by backend.</param>
-    /// <param name="time">Clock of the histories in them.</param>
+    /// <summary>
+    /// Returns a line for every frontend, server and backend, with values in the order of <see cref="HaproxyColumns.All"/>.
+    /// </summary>
+    /// <param name="tables">The health state, by backend.</param>
+    /// <param name="time">The clock of the server histories in the tables.</param>
     public static ImmutableArray<ImmutableArray<string>> Of(
         ServiceSettings settings, DataPlaneCounters counters, IReadOnlyDictionary<string, HealthMessages.BackendChanged> tables, TimeProvider time)
     {
@@ -96,7 +98,7 @@ public static class HaproxyLines
     }.With(frontend.Http is null || read is null ? [] :
     [
         ("req_rate", read.RequestRate), ("req_rate_max", read.MostRequestRate), ("req_tot", read.Requests), ("intercepted", read.Intercepted),
-        .. Classes.Zip(read.Answers, (column, count) => (column, (object)count)),
+        .. StatusClassColumns.Zip(read.Answers, (column, count) => (column, (object)count)),
     ]);
 
     private static Dictionary<string, object> Server(
@@ -143,7 +145,7 @@ public static class HaproxyLines
     {
         var all = servers.ToArray();
         var exchanges = read?.Exchanges ?? new();
-        var open = states.Where(TakesNew).ToDictionary(state => state.Server, state => state.Weight);
+        var open = states.Where(AcceptsNewSessions).ToDictionary(state => state.Server, state => state.Weight);
         var usable = backend.Servers.Where(server => open.ContainsKey(server.Name)).ToLookup(server => server.Backup, server => open[server.Name]);
         // Backups count only while they serve: when no active server is usable, and then only the first unless all-backups is set.
         var weight = usable[false].Any() ? usable[false].Sum() : backend.Balancing.AllBackups ? usable[true].Sum() : usable[true].FirstOrDefault();
@@ -184,9 +186,9 @@ public static class HaproxyLines
     [
         ("eresp", read.BadAnswers), ("cli_abrt", read.ClientAborts), ("srv_abrt", read.ServerAborts), ("connect", read.Connects), ("reuse", read.Reuses),
         ("lastsess", read.SinceLast is { } since ? (long)since.TotalSeconds : -1),
-        .. Timers.Zip(read.Times, (timer, time) => (timer, (object)time.Average)),
-        .. Timers.Zip(read.Times, (timer, time) => (timer + "_max", (object)time.Longest)),
-        .. isHttp ? Classes.Zip(read.Answers, (column, count) => (column, (object)count)).Append(("req_tot", read.Requests)) : [],
+        .. TimerColumns.Zip(read.Times, (timer, time) => (timer, (object)time.Average)),
+        .. TimerColumns.Zip(read.Times, (timer, time) => (timer + "_max", (object)time.Longest)),
+        .. isHttp ? StatusClassColumns.Zip(read.Answers, (column, count) => (column, (object)count)).Append(("req_tot", read.Requests)) : [],
     ];
 
     private static Dictionary<string, object> With(this Dictionary<string, object> values, IEnumerable<(string Column, object Value)> more)
@@ -196,9 +198,9 @@ public static class HaproxyLines
         return values;
     }
 
-    private static bool TakesNew(HealthMessages.BackendServer state) => state.State.TakesNew() && state.Admin == AdminState.Ready && state.Weight > 0;
+    private static bool AcceptsNewSessions(HealthMessages.BackendServer state) => state.State.AcceptsNewSessions() && state.Admin == AdminState.Ready && state.Weight > 0;
 
-    /// <summary>HAProxy's words, without the count of checks that it adds while a server is on its way up or down ("UP 1/3").</summary>
+    /// <summary>Returns HAProxy's status text, without the check count that HAProxy adds during a transition ("UP 1/3").</summary>
     private static string StatusOf(bool isChecked, HealthMessages.BackendServer? state) => state switch
     {
         null => "no check",

@@ -4,10 +4,10 @@ using HaActors.Net.Tracking;
 
 namespace HaActors.Actors.Admin;
 
-/// <summary>The operators' table of tracks, as a pure function of what a node knows.</summary>
+/// <summary>Builds the operator table of tracks as a pure function of the node's state.</summary>
 public static class TrackTables
 {
-    /// <summary>Every configured track as it is on this node.</summary>
+    /// <summary>Lists every configured track with its state on this node.</summary>
     public static AdminMessages.TrackTable Tracks(ServiceSettings settings, IReadOnlyDictionary<string, TrackState> states, TimeProvider time)
     {
         var rows = from track in settings.Tracks
@@ -17,11 +17,11 @@ public static class TrackTables
                        track.Name,
                        target.Type,
                        target.Text,
-                       state is null ? "pending" : Words.Of(state),
+                       state is null ? "pending" : DisplayText.Of(state),
                        track.Weight,
                        state?.Detail ?? "",
                        string.Join(' ', settings.Vips.Where(vip => vip.Track.Contains(track.Name)).Select(vip => vip.Name)),
-                       state is null ? "" : Words.Of(time.GetUtcNow() - time.GetElapsedTime(state.Timestamp)));
+                       state is null ? "" : DisplayText.Of(time.GetUtcNow() - time.GetElapsedTime(state.Timestamp)));
         return new AdminMessages.TrackTable([.. rows]);
     }
 

@@ -2,10 +2,10 @@ using HaActors.Actors.Messages;
 
 namespace HaActors.Actors.Admin;
 
-/// <summary>Finds what each node has reported of a frontend, backend or server. Made for one table.</summary>
+/// <summary>Looks up each node's traffic report for a frontend, backend or server. Built once per table.</summary>
 internal sealed class TrafficIndex
 {
-    private readonly ILookup<string, string> _nodes;        // by backend, in the order of their names
+    private readonly ILookup<string, string> _nodes;        // by backend, sorted by node name
     private readonly Dictionary<(string Node, string Backend, string Name), ClusterMessages.ServerSessions> _entries = [];
 
     public TrafficIndex(IReadOnlyCollection<ClusterMessages.TrafficReport> reports)
@@ -20,9 +20,12 @@ internal sealed class TrafficIndex
         }
     }
 
-    /// <summary>In the order of the nodes' names. A node that tells of a backend and not of one of its servers has carried nothing there.</summary>
-    /// <param name="backend">Empty: <paramref name="name"/> is a frontend's.</param>
-    /// <param name="name">Empty: the backend as a whole.</param>
+    /// <summary>
+    /// Returns the entries in node name order. A node that reports a backend but omits one of its servers has sent no traffic to that
+    /// server.
+    /// </summary>
+    /// <param name="backend">Empty if <paramref name="name"/> is a frontend.</param>
+    /// <param name="name">Empty for the backend as a whole.</param>
     public IEnumerable<(string Node, ClusterMessages.ServerSessions Entry)> Of(string backend, string name)
     {
         foreach (var node in _nodes[backend])

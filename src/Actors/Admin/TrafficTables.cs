@@ -4,22 +4,22 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Admin;
 
-/// <summary>What every node carries, from what they report of it.</summary>
+/// <summary>Builds the table of per-node traffic from the nodes' reports.</summary>
 internal static class TrafficTables
 {
-    public static AdminMessages.TrafficTable Traffic(ServiceSettings settings, TrafficMessages.ClusterTraffic everywhere, bool withServers = true)
+    public static AdminMessages.TrafficTable Traffic(ServiceSettings settings, TrafficMessages.ClusterTraffic clusterTraffic, bool withServers = true)
     {
-        var entries = new TrafficIndex(everywhere.Reports);
+        var entries = new TrafficIndex(clusterTraffic.Reports);
         var names = settings.Frontends.Select(frontend => (Backend: "", frontend.Name)).Concat(settings.Backends.SelectMany(
             backend => (withServers ? backend.Servers : []).Select(server => (Backend: backend.Name, server.Name)).Append((Backend: backend.Name, Name: ""))));
         return new AdminMessages.TrafficTable(
-            [.. from name in names from each in entries.Of(name.Backend, name.Name) select Row(name.Backend, each.Node, each.Entry, everywhere)]);
+            [.. from name in names from each in entries.Of(name.Backend, name.Name) select Row(name.Backend, each.Node, each.Entry, clusterTraffic)]);
     }
 
-    private static AdminMessages.TrafficRow Row(string backend, string node, ClusterMessages.ServerSessions entry, TrafficMessages.ClusterTraffic everywhere)
+    private static AdminMessages.TrafficRow Row(string backend, string node, ClusterMessages.ServerSessions entry, TrafficMessages.ClusterTraffic clusterTraffic)
     {
         var (isFrontend, key) = (backend.Length == 0, (node, backend, entry.Server));
-        var counts = (entry.Counts ?? TrafficCounts.None).Plus(everywhere.CountsBefore.GetValueOrDefault(key, TrafficCounts.None));
+        var counts = (entry.Counts ?? TrafficCounts.None).Plus(clusterTraffic.CountsBefore.GetValueOrDefault(key, TrafficCounts.None));
         return new AdminMessages.TrafficRow(
             isFrontend ? "frontend" : entry.Server.Length == 0 ? "backend" : "server",
             backend,
@@ -30,7 +30,7 @@ internal static class TrafficTables
             entry.Rate,
             entry.Waiting,
             entry.Latency,
-            entry.Total + everywhere.Before.GetValueOrDefault(key),
+            entry.Total + clusterTraffic.Before.GetValueOrDefault(key),
             counts.Of(TrafficCount.BytesIn),
             counts.Of(TrafficCount.BytesOut))
         {

@@ -2,21 +2,21 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>Whom operators should look for.</summary>
+/// <summary>Finds the nodes that are reported to operators as missing.</summary>
 internal static class AbsentNodes
 {
     /// <summary>
-    /// Members that died, and seeds of the configuration that nobody has heard of: those go by their address, and have no time. A node that is out of the
-    /// cluster itself cannot know.
+    /// Returns failed members and configured seeds that were never seen. Such seeds are named by their address and have no timestamp.
+    /// Returns nothing if this node is outside the cluster, because it cannot know.
     /// </summary>
-    public static IEnumerable<Absence> Of(ServiceSettings settings, ClusterPicture picture)
+    public static IEnumerable<Absence> Of(ServiceSettings settings, ClusterSnapshot snapshot)
     {
-        if (!picture.View.SelfIsUp)
+        if (!snapshot.View.SelfIsUp)
             return [];
 
-        var known = picture.View.Nodes.Values.Select(node => $"{node.Address.Host}:{node.Address.Port}")
-            .Concat(picture.Absent.Entries.Values.Select(entry => entry.Address)).ToHashSet();
-        return picture.Absent.Lost.Where(lost => !picture.View.Nodes.ContainsKey(lost.Node))
+        var known = snapshot.View.Nodes.Values.Select(node => $"{node.Address.Host}:{node.Address.Port}")
+            .Concat(snapshot.Absent.Entries.Values.Select(entry => entry.Address)).ToHashSet();
+        return snapshot.Absent.Lost.Where(lost => !snapshot.View.Nodes.ContainsKey(lost.Node))
             .Concat(settings.Seeds.Where(seed => !known.Contains(seed)).Select(seed => new Absence(seed, seed, 0, false)));
     }
 }

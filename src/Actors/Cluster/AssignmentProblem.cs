@@ -1,10 +1,10 @@
 namespace HaActors.Actors.Cluster;
 
-/// <summary>What <see cref="Assignment"/> solves.</summary>
-/// <param name="costs">By item and bin: <see cref="OwnCost"/>. Every item must be allowed somewhere.</param>
-/// <param name="unit">Weight of every item, at least 1.</param>
-/// <param name="weights">Share of each bin, 1-1000.</param>
-/// <param name="loads">What the bins hold already.</param>
+/// <summary>The input of <see cref="AssignmentSolver"/>.</summary>
+/// <param name="costs">The <see cref="PlacementCost"/> by item and bin. Every item must be allowed on at least one bin.</param>
+/// <param name="unit">The weight of every item, at least 1.</param>
+/// <param name="weights">The share of each bin, 1-1000.</param>
+/// <param name="loads">The initial load of each bin.</param>
 internal sealed class AssignmentProblem(long[][] costs, int unit, int[] weights, long[] loads)
 {
     public long[][] Costs => costs;
@@ -16,10 +16,10 @@ internal sealed class AssignmentProblem(long[][] costs, int unit, int[] weights,
     /// <summary>Grows by the items' weights as they are placed.</summary>
     public long[] Loads => loads;
 
-    /// <summary>By item: the group whose items are to be on different bins; -1: none.</summary>
+    /// <summary>The anti-affinity group of each item, or -1 for none. Items of one group should be on different bins.</summary>
     public int[] Groups { get; init; } = Ungrouped(costs.Length);
 
-    /// <summary>By group and bin: how many of the group are there already; grows as items are placed.</summary>
+    /// <summary>The number of items already placed, by group and bin. Grows as items are placed.</summary>
     public int[][] GroupCounts { get; init; } = [];
 
     private static int[] Ungrouped(int items)

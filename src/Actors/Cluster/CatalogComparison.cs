@@ -4,17 +4,17 @@ using System.Runtime.CompilerServices;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Finds the nodes that lack a VIP, or an address, port or backend that other nodes serve on it. A pure function of the picture. A node that sends no
-/// catalog, such as one of an earlier version, is assumed to lack nothing.
+/// Finds the nodes that lack a VIP, or an address, port or backend that other nodes serve on it. A pure function of the snapshot. A node
+/// that sends no catalog, such as one of an earlier version, is assumed to lack nothing.
 /// </summary>
 /// <remarks>
-/// Placement reacts only to established items: those that at least half of the nodes have, or that the VIP's owner has. An item that a reload has just
-/// added does not count. A rolling change therefore does not pull all VIPs to the first node that has it.
+/// Placement reacts only to established items: those that at least half of the nodes have, or that the VIP's owner has. An item that a
+/// reload has just added does not count. A rolling change therefore does not pull all VIPs to the first node that has it.
 /// </remarks>
 internal sealed class CatalogComparison
 {
     private static readonly CatalogComparison NoDifference = new([], []);
-    private static readonly ConditionalWeakTable<ClusterPicture, CatalogComparison> Cache = [];
+    private static readonly ConditionalWeakTable<ClusterSnapshot, CatalogComparison> Cache = [];
 
     private readonly Dictionary<string, Dictionary<string, CatalogVip>> _vipsByNode;
     private readonly Dictionary<(string Node, string Vip), Gap> _gaps = [];
@@ -36,23 +36,23 @@ internal sealed class CatalogComparison
     /// <summary>The VIPs of all catalogs, in name order; empty: the catalogs are equal.</summary>
     public ImmutableArray<CatalogVip> Vips { get; }
 
-    public static CatalogComparison Of(ClusterPicture picture) => !Differ(picture) ? NoDifference : Cache.GetValue(
-        picture,
-        static picture => new CatalogComparison(
-            [.. picture.Reports.Values.Where(report => report.Catalog is not null && picture.View.Nodes.ContainsKey(report.Node))
+    public static CatalogComparison Of(ClusterSnapshot snapshot) => !Differ(snapshot) ? NoDifference : Cache.GetValue(
+        snapshot,
+        static snapshot => new CatalogComparison(
+            [.. snapshot.Reports.Values.Where(report => report.Catalog is not null && snapshot.View.Nodes.ContainsKey(report.Node))
                 .Select(report => (report.Node, report.Catalog!))],
-            picture.Owners()));
+            snapshot.Owners()));
 
     /// <summary>Whether the reports show more than one catalog.</summary>
-    public static bool Differ(ClusterPicture picture) =>
-        picture.Reports.Values.Select(report => report.CatalogHash).OfType<string>().Distinct().Skip(1).Any();
+    public static bool Differ(ClusterSnapshot snapshot) =>
+        snapshot.Reports.Values.Select(report => report.CatalogHash).OfType<string>().Distinct().Skip(1).Any();
 
     /// <summary>False while a reachable node has not yet noticed that its catalog is needed.</summary>
-    public static bool IsComplete(ClusterPicture picture) =>
-        !Differ(picture) || picture.Reports.Values.All(report => report.CatalogHash is null || report.Catalog is not null || !picture.IsHeard(report.Node));
+    public static bool IsComplete(ClusterSnapshot snapshot) =>
+        !Differ(snapshot) || snapshot.Reports.Values.All(report => report.CatalogHash is null || report.Catalog is not null || !snapshot.HasCurrentReport(report.Node));
 
-    /// <summary>Whether the node's catalog is at hand.</summary>
-    public bool Knows(string node) => _vipsByNode.ContainsKey(node);
+    /// <summary>Whether the node's catalog has been received.</summary>
+    public bool HasCatalog(string node) => _vipsByNode.ContainsKey(node);
 
     /// <summary>The VIPs that other nodes have and this node's configuration does not.</summary>
     public ImmutableHashSet<string> MissingVips(string node) =>
@@ -62,10 +62,12 @@ internal sealed class CatalogComparison
     public ImmutableDictionary<string, string> EstablishedGaps(string node) =>
         _gaps.Where(pair => pair.Key.Node == node && pair.Value.IsEstablished).ToImmutableDictionary(pair => pair.Key.Vip, pair => pair.Value.Text);
 
-    /// <summary>Null: the node serves everything on the VIP that another node does.</summary>
+    /// <summary>Returns null if the node serves everything on the VIP that any other node serves.</summary>
     public Gap? GapOf(string node, string vip) => _gaps.GetValueOrDefault((node, vip));
 
-    /// <summary>The items that a node serves on a VIP; true: for longer than a rollout takes.</summary>
+    /// <summary>
+    /// Returns the items that a node serves on a VIP. The value is true if it has served the item for longer than a rollout takes.
+    /// </summary>
     private static Dictionary<Item, bool> OfferOf(CatalogVip vip, ServiceCatalog catalog, HashSet<string> recent)
     {
         var items = new Dictionary<Item, bool>();
@@ -108,8 +110,8 @@ internal sealed class CatalogComparison
         return other.Keys.Where(item => !own.ContainsKey(item) && !(item.IsBackend && mayBeRenamed));
     }
 
-    /// <summary>What a node lacks on a VIP.</summary>
-    /// <param name="IsEstablished">Clients rely on it, and another node serves the VIP more completely.</param>
+    /// <summary>The items that a node lacks on a VIP.</summary>
+    /// <param name="IsEstablished">Clients rely on the items, and another node serves the VIP more completely.</param>
     public sealed record Gap(string Text, bool IsEstablished);
 
     private sealed record Item(string Text, bool IsBackend);

@@ -8,38 +8,38 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Turns changes of Akka's cluster into <see cref="NodeView"/>s for its parent, and the closed connections of members, which the kernel of
-/// a killed process ends at once, into <see cref="VipMessages.NodeDisconnected"/>. One per node, created by the guardian; lives as long
-/// as the guardian.
+/// Sends its parent a <see cref="Membership"/> whenever Akka's cluster changes, and <see cref="VipMessages.NodeDisconnected"/> when a
+/// member's connection closes. The kernel closes the connections of a killed process immediately. One per node; created by the guardian and
+/// lives as long as it does.
 /// </summary>
 /// <remarks>
-/// One change of the cluster comes as an event per member, in order of their addresses. Views that were put together from those would lack
-/// members that are there, when this node joins, and again when its part of the cluster ends. So an event only makes this actor ask
-/// for the whole state; nobody answers any more once the cluster has ended here.
+/// Akka publishes one cluster change as one event per member, in address order. A membership built from these events would omit existing
+/// members when this node joins, and again when its partition shuts down. An event therefore only triggers a request for the full state.
+/// The request gets no reply once the local cluster has shut down.
 /// </remarks>
 public sealed class ClusterWatchActor : ReceiveActor, IWithTimers
 {
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly TimeSpan _namesakesAfter;
-    private ImmutableSortedDictionary<string, string> _namesakes = ImmutableSortedDictionary<string, string>.Empty;
-    private NodeView? _view;
-    private bool _hasAsked;
+    private readonly TimeSpan _duplicateNameDelay;
+    private ImmutableSortedDictionary<string, string> _duplicateNames = ImmutableSortedDictionary<string, string>.Empty;
+    private Membership? _view;
+    private bool _stateRequested;
 
-    public ClusterWatchActor(TimeSpan namesakesAfter)
+    public ClusterWatchActor(TimeSpan duplicateNameDelay)
     {
-        _namesakesAfter = namesakesAfter;
+        _duplicateNameDelay = duplicateNameDelay;
         Receive<ClusterEvent.CurrentClusterState>(Publish);
-        Receive<ClusterEvent.MemberRemoved>(Removed);
-        Receive<ClusterEvent.IClusterDomainEvent>(_ => Ask());
-        Receive<DisassociatedEvent>(Disconnected);
-        Receive<TellNamesakes>(_ => Tell());
+        Receive<ClusterEvent.MemberRemoved>(OnMemberRemoved);
+        Receive<ClusterEvent.IClusterDomainEvent>(_ => RequestClusterState());
+        Receive<DisassociatedEvent>(OnDisassociated);
+        Receive<DuplicateNameTimeout>(_ => WarnOfDuplicateNames());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <param name="namesakesAfter">How long two machines of one name are there before somebody is told.</param>
-    public static Props Props(TimeSpan namesakesAfter) => Akka.Actor.Props.Create(() => new ClusterWatchActor(namesakesAfter));
+    /// <param name="duplicateNameDelay">How long two hosts must share a node name before a warning is logged.</param>
+    public static Props Props(TimeSpan duplicateNameDelay) => Akka.Actor.Props.Create(() => new ClusterWatchActor(duplicateNameDelay));
 
     protected override void PreStart()
     {
@@ -58,59 +58,59 @@ public sealed class ClusterWatchActor : ReceiveActor, IWithTimers
         _cluster.Unsubscribe(Self);
     }
 
-    private void Ask()
+    private void RequestClusterState()
     {
-        if (_hasAsked)
+        if (_stateRequested)
             return;
 
-        _hasAsked = true;
+        _stateRequested = true;
         _cluster.SendCurrentClusterState(Self);
     }
 
     private void Publish(ClusterEvent.CurrentClusterState state)
     {
-        _hasAsked = false;
-        _view = NodeView.From(state, _cluster.SelfAddress);
+        _stateRequested = false;
+        _view = Membership.From(state, _cluster.SelfAddress);
         Context.Parent.Tell(_view);
 
-        var namesakes = NodeView.NamesakesIn(state);
-        if (namesakes.SequenceEqual(_namesakes))
+        var duplicateNames = Membership.FindDuplicateNames(state);
+        if (duplicateNames.SequenceEqual(_duplicateNames))
             return;
-        _namesakes = namesakes;
-        Timers.StartSingleTimer(nameof(TellNamesakes), TellNamesakes.Instance, _namesakesAfter);
+        _duplicateNames = duplicateNames;
+        Timers.StartSingleTimer(nameof(DuplicateNameTimeout), DuplicateNameTimeout.Instance, _duplicateNameDelay);
     }
 
-    // Every node logs it; the event comes from those of the name.
-    private void Tell()
+    // Every node logs the warning. Only the nodes with the duplicate name raise the event.
+    private void WarnOfDuplicateNames()
     {
-        foreach (var (name, machines) in _namesakes)
+        foreach (var (name, machines) in _duplicateNames)
         {
             _log.Warning("{0} are both called {1}: give each machine a name of its own, ha.node.name, and restart it", machines, name);
             if (machines.Split(" and ").Contains($"{_cluster.SelfAddress.Host}:{_cluster.SelfAddress.Port}"))
-                Context.Parent.Tell(new EventMessages.Warned(name, $"{machines} are both called {name}: give each machine a name of its own"));
+                Context.Parent.Tell(new EventMessages.WarningRaised(name, $"{machines} are both called {name}: give each machine a name of its own"));
         }
     }
 
-    // When this node's part of the cluster ends, all members are removed as what they were: neither down nor on their way out.
-    private void Removed(ClusterEvent.MemberRemoved removed)
+    // When this node's partition shuts down, all members are removed with their last status, which is neither Down nor Exiting.
+    private void OnMemberRemoved(ClusterEvent.MemberRemoved removed)
     {
-        if (removed.PreviousStatus is MemberStatus.Down or MemberStatus.Exiting && NodeView.NameOf(removed.Member) is { } name)
+        if (removed.PreviousStatus is MemberStatus.Down or MemberStatus.Exiting && Membership.NameOf(removed.Member) is { } name)
         {
             var address = removed.Member.Address;
-            Context.Parent.Tell(new GossipMessages.NodeGone(name, $"{address.Host}:{address.Port}", removed.PreviousStatus == MemberStatus.Exiting));
+            Context.Parent.Tell(new GossipMessages.NodeRemoved(name, $"{address.Host}:{address.Port}", removed.PreviousStatus == MemberStatus.Exiting));
         }
 
-        Ask();
+        RequestClusterState();
     }
 
-    private void Disconnected(DisassociatedEvent closed)
+    private void OnDisassociated(DisassociatedEvent closed)
     {
         foreach (var node in _view?.Nodes.Values.Where(node => node.Address.Equals(closed.RemoteAddress)) ?? [])
             Context.Parent.Tell(new VipMessages.NodeDisconnected(node.Name));
     }
 
-    private sealed class TellNamesakes : INodeMessage
+    private sealed class DuplicateNameTimeout : INodeMessage
     {
-        public static readonly TellNamesakes Instance = new();
+        public static readonly DuplicateNameTimeout Instance = new();
     }
 }

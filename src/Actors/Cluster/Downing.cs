@@ -5,9 +5,9 @@ using Akka.Cluster.SBR;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Who goes on when members of the cluster lose each other. Of three and more it is the larger part, which Akka's split brain resolver finds
-/// out by the settings under <c>akka.cluster.split-brain-resolver</c>. Of two it is each by itself: neither can know whether the other has died, and
-/// the survivor of a pair needs its cluster most. Named by <c>akka.cluster.downing-provider-class</c>.
+/// Decides which nodes continue after a network partition. With three or more members the larger partition survives, as decided by Akka's
+/// split brain resolver (<c>akka.cluster.split-brain-resolver</c>). With two members each continues alone: neither can know whether the
+/// other has failed, and the survivor of a pair needs its cluster most. Configured in <c>akka.cluster.downing-provider-class</c>.
 /// </summary>
 public sealed class Downing(ActorSystem system, Akka.Cluster.Cluster cluster) : IDowningProvider
 {

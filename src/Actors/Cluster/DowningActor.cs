@@ -6,8 +6,8 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Gives up the other member of a pair when it has been out of reach for long enough, and leaves larger clusters to Akka's resolver, which runs
-/// below it for as long as there are three members. One per actor system, created by Akka's cluster daemon.
+/// Downs the other member of a pair after it has been unreachable for long enough. With three or more members it runs Akka's resolver as a
+/// child instead. One per actor system, created by Akka's cluster daemon.
 /// </summary>
 internal sealed class DowningActor : ReceiveActor, IWithTimers
 {
@@ -23,17 +23,17 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
     {
         (_resolverProps, _stableAfter) = (resolver, stableAfter);
 
-        Receive<ClusterEvent.MemberRemoved>(removed => Look(() => _others.Remove(removed.Member.UniqueAddress)));
-        Receive<ClusterEvent.IMemberEvent>(changed => Look(() => _others.Add(changed.Member.UniqueAddress)));
-        Receive<ClusterEvent.UnreachableMember>(lost => Look(() => _unreachable.Add(lost.Member.UniqueAddress)));
-        Receive<ClusterEvent.ReachableMember>(found => Look(() => _unreachable.Remove(found.Member.UniqueAddress)));
-        Receive<GiveUp>(_ => GoOnAlone());
+        Receive<ClusterEvent.MemberRemoved>(removed => ApplyChange(() => _others.Remove(removed.Member.UniqueAddress)));
+        Receive<ClusterEvent.IMemberEvent>(changed => ApplyChange(() => _others.Add(changed.Member.UniqueAddress)));
+        Receive<ClusterEvent.UnreachableMember>(lost => ApplyChange(() => _unreachable.Add(lost.Member.UniqueAddress)));
+        Receive<ClusterEvent.ReachableMember>(found => ApplyChange(() => _unreachable.Remove(found.Member.UniqueAddress)));
+        Receive<UnreachableTimeout>(_ => DownUnreachablePeer());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <param name="resolver">Of Akka's resolver.</param>
-    /// <param name="stableAfter">How long the other member of a pair is waited for.</param>
+    /// <param name="resolver">The props of Akka's resolver.</param>
+    /// <param name="stableAfter">How long to wait for the other member of a pair.</param>
     public static Props Props(Props resolver, TimeSpan stableAfter) => Akka.Actor.Props.Create(() => new DowningActor(resolver, stableAfter));
 
     protected override void PreStart() => _cluster.Subscribe(
@@ -41,7 +41,7 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
 
-    private void Look(Action change)
+    private void ApplyChange(Action change)
     {
         change();
         _others.Remove(_cluster.SelfUniqueAddress);
@@ -57,12 +57,12 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
         }
 
         if (_others.Count != 1 || _unreachable.Count == 0)
-            Timers.Cancel(nameof(GiveUp));
-        else if (!Timers.IsTimerActive(nameof(GiveUp)))
-            Timers.StartSingleTimer(nameof(GiveUp), GiveUp.Instance, _stableAfter);
+            Timers.Cancel(nameof(UnreachableTimeout));
+        else if (!Timers.IsTimerActive(nameof(UnreachableTimeout)))
+            Timers.StartSingleTimer(nameof(UnreachableTimeout), UnreachableTimeout.Instance, _stableAfter);
     }
 
-    private void GoOnAlone()
+    private void DownUnreachablePeer()
     {
         foreach (var lost in _unreachable)
         {
@@ -71,8 +71,8 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
         }
     }
 
-    private sealed class GiveUp : INodeMessage
+    private sealed class UnreachableTimeout : INodeMessage
     {
-        public static readonly GiveUp Instance = new();
+        public static readonly UnreachableTimeout Instance = new();
     }
 }

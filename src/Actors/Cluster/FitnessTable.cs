@@ -3,21 +3,21 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>How fit each node is for each VIP; VIPs that ask for the same share a row. Made for one planner run.</summary>
+/// <summary>The fitness of each node for each VIP. VIPs with the same requirements share a row. Built once per planner run.</summary>
 internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
 {
     /// <summary>Not eligible: worse than every fitness.</summary>
     public const Fitness None = (Fitness)byte.MaxValue;
 
     private readonly Dictionary<(string Requires, string Track, string Eligible, string Idle, string Lacking), Fitness[]> _rows = [];
-    private readonly ImmutableArray<PlannerNode> _partlyIdle = [.. nodes.Where(node => !node.IdleVips.IsEmpty)];
+    private readonly ImmutableArray<PlannerNode> _partlyIdle = [.. nodes.Where(node => !node.UnavailableVips.IsEmpty)];
     private readonly ImmutableArray<PlannerNode> _lacking = [.. nodes.Where(node => !node.MissingVips.IsEmpty || !node.Gaps.IsEmpty)];
 
-    /// <summary>By node index.</summary>
+    /// <summary>Returns the fitness for the VIP, by node index.</summary>
     public Fitness[] Of(VipSettings vip)
     {
-        // Names hold no blanks.
-        var idle = string.Join(' ', _partlyIdle.Where(node => node.IdleVips.Contains(vip.Name)).Select(node => node.Name));
+        // Names contain no spaces.
+        var idle = string.Join(' ', _partlyIdle.Where(node => node.UnavailableVips.Contains(vip.Name)).Select(node => node.Name));
         var lacking = string.Join(' ', _lacking.Select(node => (node.MissingVips.Contains(vip.Name), node.Gaps.ContainsKey(vip.Name))));
         var key = (string.Join(' ', vip.Requires), string.Join(' ', vip.Track), string.Join(' ', vip.Eligible), idle, lacking);
         if (!_rows.TryGetValue(key, out var row))
@@ -36,8 +36,8 @@ internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
         bool IsEligible(PlannerNode node) => (vip.Eligible.IsEmpty || vip.Eligible.Contains(node.Name)) && !node.MissingVips.Contains(vip.Name);
     }
 
-    /// <summary>The nodes of the best fitness that there is, in order.</summary>
-    /// <param name="except">Index of a node that does not count; -1: all do.</param>
+    /// <summary>Returns the indices of the nodes with the best fitness, in order.</summary>
+    /// <param name="except">The index of a node to exclude, or -1 for none.</param>
     public static List<int> Fittest(Fitness[] row, int except = -1)
     {
         var (best, found) = (None, new List<int>(row.Length));

@@ -7,63 +7,64 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Owns this node's <see cref="ClusterPicture"/>: merges what peers send, sends them what this node knows, and tells its parent
-/// the picture whenever somebody has news and once per report interval. One per node, created by the guardian; its peers are the actors
-/// of the same path on the other members.
+/// Owns this node's <see cref="ClusterSnapshot"/>. Merges the peers' reports, sends this node's reports, and publishes the snapshot to its
+/// parent on every change and once per report interval. One per node, created by the guardian. Its peers are the actors with the same path
+/// on the other members.
 /// </summary>
 public sealed class GossipActor : ReceiveActor, IWithTimers
 {
-    // Each picture has everybody look at all servers and VIPs, and some wait for one to see that time has passed. So it comes with every round until there has
-    // been no news for a while, and then seldom; only operators see counts move all the time.
-    private const int RoundsAfterNews = 10;
-    private const int RoundsPerRepeat = 5;
+    // Each snapshot makes its consumers scan all servers and VIPs, and some rely on snapshots to notice elapsed time. So the snapshot is
+    // published every round until nothing has changed for a while, and less often after that. Only the operator views get every counter
+    // update.
+    private const int RoundsAfterChange = 10;
+    private const int RoundsPerRepublish = 5;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly GossipServices _services;
     private readonly NodeTimings _timings;
     private readonly long _incarnation;
     private readonly Action _onStatusChanged;
-    private LocalFacts _facts;
-    private ClusterPicture _picture;
-    private readonly NewsFilter<HealthMessages.BackendChanged> _verdicts = new(backend => backend.Backend, (before, now) => now.SaysAs(before));
-    private readonly Dictionary<string, IActorRef> _speakers = [];      // whom each node's last report came from
-    private ClusterPicture? _shown;
+    private LocalNodeState _facts;
+    private ClusterSnapshot _snapshot;
+    private readonly DeltaSelector<HealthMessages.BackendChanged> _healthDeltas = new(backend => backend.Backend, (before, now) => now.IsEquivalentTo(before));
+    private readonly Dictionary<string, IActorRef> _reportSenders = [];      // the sender of each node's last report
+    private ClusterSnapshot? _published;
     private Plan _offered = Plan.None;      // the latest plan that the majority's leader has not endorsed yet
-    private int _quietRounds;
+    private int _unchangedRounds;
     private long _version;
 
     public GossipActor(Net.Model.ServiceSettings settings, GossipServices services, NodeTimings timings)
     {
-        (_services, _timings, _facts) = (services, timings, LocalFacts.Initial(settings));
+        (_services, _timings, _facts) = (services, timings, LocalNodeState.Initial(settings));
         var self = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress;
         _incarnation = self.Uid;
-        _picture = ClusterPicture.Empty(self.Address) with
+        _snapshot = ClusterSnapshot.Empty(self.Address) with
         {
             Plan = services.Memory.Incarnation == _incarnation ? services.Memory.Last : Plan.None,
             Absent = services.Memory.Absent.With(services.Intent.Current.Forgotten),
             Intent = services.Intent.Current,
         };
 
-        Receive<NodeView>(ViewChanged);
-        Receive<ClusterMessages.NodeReport>(ReportArrived);
-        Receive<ClusterMessages.HealthReport>(HealthArrived);
-        Receive<GossipMessages.PlanMade>(made => PlanMadeHere(made.Plan));
+        Receive<Membership>(OnMembershipChanged);
+        Receive<ClusterMessages.NodeReport>(OnNodeReport);
+        Receive<ClusterMessages.HealthReport>(OnHealthReport);
+        Receive<GossipMessages.PlanMade>(made => OnLocalPlan(made.Plan));
         Receive<Plan>(OnPlanOffered);
         Receive<OperatorIntent>(OnIntentChanged);
-        Receive<VipMessages.VipStateChanged>(changed => Learn(_facts with { Vips = _facts.Vips.SetItem(changed.Vip, changed) }));
-        Receive<HealthMessages.BackendChanged>(BackendChanged);
+        Receive<VipMessages.VipStateChanged>(changed => UpdateFacts(_facts with { Vips = _facts.Vips.SetItem(changed.Vip, changed) }));
+        Receive<HealthMessages.BackendChanged>(OnBackendChanged);
         Receive<TrafficMessages.NodeTraffic>(traffic => _facts = _facts with { Traffic = traffic });
-        Receive<TrackMessages.TrackChanged>(changed => Learn(_facts with { Tracks = _facts.Tracks.SetItem(changed.State.Name, changed.State) }));
-        Receive<GossipMessages.NodeGone>(NodeGone);
-        Receive<GossipMessages.NodeStops>(_ => Learn(_facts with { Drained = true }));
-        // Clients wait for others to know.
-        Receive<SpreadMessages.SeatsChanged>(_ => Report());
-        Receive<ReloadMessages.BackendsReplaced>(BackendsReplaced);
-        Receive<StatusChanged>(_ => ReportSoon());
+        Receive<TrackMessages.TrackChanged>(changed => UpdateFacts(_facts with { Tracks = _facts.Tracks.SetItem(changed.State.Name, changed.State) }));
+        Receive<GossipMessages.NodeRemoved>(OnNodeRemoved);
+        Receive<GossipMessages.NodeStopping>(_ => UpdateFacts(_facts with { Drained = true }));
+        // Reported immediately, because clients wait until the peers know.
+        Receive<SpreadMessages.SpreadMembersChanged>(_ => Report());
+        Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
+        Receive<StatusChanged>(_ => ScheduleReport());
         var actor = Self;
         _onStatusChanged = () => actor.Tell(new StatusChanged());
         Receive<SendReports>(_ => Report());
-        Receive<ShowPicture>(_ => ShowNews(_picture));
+        Receive<PublishSnapshot>(_ => PublishChange(_snapshot));
         Receive<Tick>(_ => OnTick());
         Receive<ClusterMessages.Unreadable>(_ => { });
     }
@@ -76,24 +77,24 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         _services.Sources.Changed += _onStatusChanged;
-        GoBy(_facts.Settings);
+        ApplySettings(_facts.Settings);
         Report();
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.ReportInterval);
     }
 
     protected override void PostStop() => _services.Sources.Changed -= _onStatusChanged;
 
-    private void ViewChanged(NodeView view)
+    private void OnMembershipChanged(Membership view)
     {
-        var (known, wasIn) = (_picture.View.Nodes, _picture.View.SelfIsUp);
-        if (!Equals(view.Leader, _picture.View.Leader))
-            ReportSoon();
-        Merge(_picture.With(view));
+        var (known, wasIn) = (_snapshot.View.Nodes, _snapshot.View.SelfIsUp);
+        if (!Equals(view.Leader, _snapshot.View.Leader))
+            ScheduleReport();
+        Merge(_snapshot.With(view));
         AdoptIfEndorsed();
         foreach (var node in view.Nodes.Values.Where(node => node.IsUp && !node.Address.Equals(view.Self)))
         {
             var isNew = !known.TryGetValue(node.Name, out var before) || !before.IsUp || before.Incarnation != node.Incarnation;
-            // A node that just became a member waits for this before it acts; one that was out of reach has missed what was said meanwhile.
+            // A new member waits for this state before it acts. A member that was unreachable has missed updates.
             if (isNew || (node.Reachable && !before!.Reachable))
                 SendAll(Context.OnNode(node.Address));
             if (isNew && wasIn)
@@ -101,58 +102,60 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         }
 
         if (!wasIn && view.SelfIsUp)
-            _log.Info("This node is in the cluster, with {0}", Listed(view));
+            _log.Info("This node is in the cluster, with {0}", DescribePeers(view));
     }
 
-    private static string Listed(NodeView view) =>
+    private static string DescribePeers(Membership view) =>
         string.Join(", ", view.Nodes.Values.Where(node => !node.Address.Equals(view.Self)).Select(node => $"{node.Name} at {node.Endpoint}")) is { Length: > 0 } others
             ? others
             : "nobody else yet";
 
-    private void ReportArrived(ClusterMessages.NodeReport report)
+    private void OnNodeReport(ClusterMessages.NodeReport report)
     {
-        // A report that says nothing new waits for the next round.
-        var isNews = !_picture.Reports.TryGetValue(report.Node, out var before) || _picture.Stale.Contains(report.Node) || !report.SaysAs(before);
-        var merged = _picture.With(report, _services.Time.GetTimestamp());
-        if (isNews)
+        // An unchanged report is published with the next round.
+        var hasChanged = !_snapshot.Reports.TryGetValue(report.Node, out var before) || _snapshot.Stale.Contains(report.Node) || !report.IsEquivalentTo(before);
+        var merged = _snapshot.With(report, _services.Time.GetTimestamp());
+        if (hasChanged)
             Merge(merged);
         else
-            _picture = merged;
+            _snapshot = merged;
 
-        // Not of a second machine with that name, whose reports would take turns with those of the member.
+        // Ignores a second host with the same name, whose reports would alternate with those of the member.
         if (merged.Reports[report.Node].Incarnation == report.Incarnation)
-            NoteSpeaker(report.Node, isSameProcess: before?.Incarnation == report.Incarnation);
+            RecordSender(report.Node, isSameProcess: before?.Incarnation == report.Incarnation);
 
         // The peer may need this node's catalog now.
         if (report.CatalogHash != before?.CatalogHash)
-            ReportSoon();
+            ScheduleReport();
 
         AdoptIfEndorsed();
         if (report.Absent is { } absent)
-            Remember(_picture.Absent.With(absent));
+            UpdateAbsences(_snapshot.Absent.With(absent));
 
-        if (_picture.Plan.Stamp.IsLaterThan(report.PlanStamp))
+        if (_snapshot.Plan.Stamp.IsLaterThan(report.PlanStamp))
         {
-            Sender.Tell(_picture.Plan);
+            Sender.Tell(_snapshot.Plan);
         }
-        else if (_picture.IsBehind(report))
+        else if (_snapshot.HasNewerPlan(report))
         {
-            // The other side answers an older report with its plan.
+            // The peer replies to an outdated report with its plan.
             Sender.Tell(OwnReport());
         }
     }
 
-    /// <summary>An actor that has begun anew, as by a reload, has heard no verdict. A new process is told all when it joins.</summary>
-    private void NoteSpeaker(string node, bool isSameProcess)
+    /// <summary>
+    /// Resends all health reports to a peer whose actor has restarted, for example after a reload. A new process gets them when it joins.
+    /// </summary>
+    private void RecordSender(string node, bool isSameProcess)
     {
-        if (isSameProcess && _speakers.TryGetValue(node, out var last) && !last.Equals(Sender))
+        if (isSameProcess && _reportSenders.TryGetValue(node, out var last) && !last.Equals(Sender))
             SendAll(Sender);
-        _speakers[node] = Sender;
+        _reportSenders[node] = Sender;
     }
 
-    private void NodeGone(GossipMessages.NodeGone gone)
+    private void OnNodeRemoved(GossipMessages.NodeRemoved gone)
     {
-        Remember(_picture.Absent.Saying(gone.Node, gone.Address, gone.HasLeft, _services.Time.GetUtcNow()));
+        UpdateAbsences(_snapshot.Absent.WithLocalEntry(gone.Node, gone.Address, gone.HasLeft, _services.Time.GetUtcNow()));
         if (gone.HasLeft)
             _log.Info("{0} at {1} has left the cluster", gone.Node, gone.Address);
         else
@@ -161,32 +164,32 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     private void OnIntentChanged(OperatorIntent intent)
     {
-        ShowNews(_picture with { Intent = intent });
-        Remember(_picture.Absent.With(intent.Forgotten));
-        ReportSoon();
+        PublishChange(_snapshot with { Intent = intent });
+        UpdateAbsences(_snapshot.Absent.With(intent.Forgotten));
+        ScheduleReport();
     }
 
-    private void Remember(AbsenceTable absent)
+    private void UpdateAbsences(AbsenceTable absent)
     {
-        if (ReferenceEquals(absent, _picture.Absent))
+        if (ReferenceEquals(absent, _snapshot.Absent))
             return;
 
         _services.Memory.Absent = absent;
-        Merge(_picture.With(absent));
-        ReportSoon();
+        Merge(_snapshot.With(absent));
+        ScheduleReport();
     }
 
-    private void HealthArrived(ClusterMessages.HealthReport report)
+    private void OnHealthReport(ClusterMessages.HealthReport report)
     {
-        // A node tells of all its backends together: one picture is enough for them.
-        var isNews = _picture.Health.Before(report) is not { } before || !report.SaysAs(before);
-        var merged = _picture.With(report);
-        if (isNews && !ReferenceEquals(merged, _picture) && !Timers.IsTimerActive(nameof(ShowPicture)))
-            Timers.StartSingleTimer(nameof(ShowPicture), ShowPicture.Instance, _timings.ReportDelay);
-        _picture = merged;
+        // A node reports all its backends together, so one snapshot covers them.
+        var hasChanged = _snapshot.Health.PreviousOf(report) is not { } before || !report.IsEquivalentTo(before);
+        var merged = _snapshot.With(report);
+        if (hasChanged && !ReferenceEquals(merged, _snapshot) && !Timers.IsTimerActive(nameof(PublishSnapshot)))
+            Timers.StartSingleTimer(nameof(PublishSnapshot), PublishSnapshot.Instance, _timings.ReportDelay);
+        _snapshot = merged;
     }
 
-    private void PlanMadeHere(Plan plan)
+    private void OnLocalPlan(Plan plan)
     {
         Adopt(plan);
         foreach (var peer in PeerAddresses())
@@ -195,7 +198,7 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     private void OnPlanOffered(Plan plan)
     {
-        if (Quorum.Endorses(_picture, plan))
+        if (Quorum.Endorses(_snapshot, plan))
             Adopt(plan);
         else
             _offered = plan;
@@ -203,60 +206,62 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     private void AdoptIfEndorsed()
     {
-        if (_offered.Supersedes(_picture.Plan) && Quorum.Endorses(_picture, _offered))
+        if (_offered.Supersedes(_snapshot.Plan) && Quorum.Endorses(_snapshot, _offered))
             Adopt(_offered);
     }
 
     private void Adopt(Plan plan)
     {
-        if (!plan.Supersedes(_picture.Plan))
+        if (!plan.Supersedes(_snapshot.Plan))
             return;
 
         _log.Info("Plan {0} by {1} is in force", plan.Epoch, plan.Leader);
         (_services.Memory.Last, _services.Memory.Incarnation) = (plan, _incarnation);
-        Merge(_picture.With(plan));
-        ReportSoon();
+        Merge(_snapshot.With(plan));
+        ScheduleReport();
     }
 
-    private void BackendChanged(HealthMessages.BackendChanged changed)
+    private void OnBackendChanged(HealthMessages.BackendChanged changed)
     {
         var before = _facts.Backends.GetValueOrDefault(changed.Backend);
         _facts = _facts with { Backends = _facts.Backends.SetItem(changed.Backend, changed) };
-        // Every probe brings a new duration: only a verdict is worth a message of its own.
+        // The duration changes with every probe. Only a change of health state triggers a report.
         if (before is null || before.Failed != changed.Failed
-            || !before.Servers.Select(VerdictOn).SequenceEqual(changed.Servers.Select(VerdictOn)))
+            || !before.Servers.Select(HealthKeyOf).SequenceEqual(changed.Servers.Select(HealthKeyOf)))
         {
-            ReportSoon();
+            ScheduleReport();
         }
 
-        static (string, string, Net.Health.HealthState) VerdictOn(HealthMessages.BackendServer server) => (server.Server, server.Address, server.State);
+        static (string, string, Net.Health.HealthState) HealthKeyOf(HealthMessages.BackendServer server) => (server.Server, server.Address, server.State);
     }
 
-    private void BackendsReplaced(ReloadMessages.BackendsReplaced replaced)
+    private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
     {
-        GoBy(replaced.Next);
+        ApplySettings(replaced.Next);
         Report();
     }
 
-    /// <summary>Takes back the verdicts on backends that are gone: peers that still have one would rely on them for ever.</summary>
-    private void GoBy(Net.Model.ServiceSettings settings)
+    /// <summary>
+    /// Applies the settings and withdraws the health reports of removed backends, which peers would otherwise rely on forever.
+    /// </summary>
+    private void ApplySettings(Net.Model.ServiceSettings settings)
     {
         var backends = settings.Backends.Select(backend => backend.Name).ToImmutableHashSet();
         var former = _facts.Backends.Keys.Where(backend => !backends.Contains(backend)).ToList();
-        former.ForEach(_verdicts.Forget);
+        former.ForEach(_healthDeltas.Forget);
         var gone = _services.Memory.Backends.Except(backends).Select(backend => KeyValuePair.Create(backend, new HealthMessages.BackendChanged(backend, false, [])));
         _facts = _facts with { Settings = settings, Backends = _facts.Backends.RemoveRange(former).SetItems(gone) };
-        _picture = _picture with { Health = _picture.Health.Only(backends) };
+        _snapshot = _snapshot with { Health = _snapshot.Health.RetainBackends(backends) };
         _services.Memory.Backends = backends;
     }
 
-    private void Learn(LocalFacts facts)
+    private void UpdateFacts(LocalNodeState facts)
     {
         _facts = facts;
-        ReportSoon();
+        ScheduleReport();
     }
 
-    private void ReportSoon()
+    private void ScheduleReport()
     {
         if (!Timers.IsTimerActive(nameof(SendReports)))
             Timers.StartSingleTimer(nameof(SendReports), SendReports.Instance, _timings.ReportDelay);
@@ -264,36 +269,36 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
 
     private void OnTick()
     {
-        var stale = _picture.HeardAt
+        var stale = _snapshot.ReceivedAt
             .Where(heard => _services.Time.GetElapsedTime(heard.Value) > _timings.ReportTimeout)
             .Select(heard => heard.Key)
             .ToImmutableHashSet();
-        _picture = _picture.WithStale(stale);
-        foreach (var node in _speakers.Keys.Where(node => !_picture.Reports.ContainsKey(node)))
-            _speakers.Remove(node);
+        _snapshot = _snapshot.WithStale(stale);
+        foreach (var node in _reportSenders.Keys.Where(node => !_snapshot.Reports.ContainsKey(node)))
+            _reportSenders.Remove(node);
         Report();
     }
 
     private void Report()
     {
         var report = OwnReport();
-        var health = _verdicts.Next(_facts.Backends.Values).SelectMany(backend => _facts.HealthReports(backend, _incarnation, report.Version)).ToList();
-        var isNews = health.Any(each => _picture.Health.Before(each) is not { } before || !each.SaysAs(before));
-        _picture = health.Aggregate(_picture.With(report, _services.Time.GetTimestamp()), (merged, each) => merged.With(each));
-        _quietRounds = isNews || _shown is null || !_picture.SaysAs(_shown) ? 0 : _quietRounds + 1;
-        if (_quietRounds < RoundsAfterNews || _quietRounds % RoundsPerRepeat == 0)
-            Show(_picture);
+        var health = _healthDeltas.Next(_facts.Backends.Values).SelectMany(backend => _facts.HealthReports(backend, _incarnation, report.Version)).ToList();
+        var hasChanged = health.Any(each => _snapshot.Health.PreviousOf(each) is not { } before || !each.IsEquivalentTo(before));
+        _snapshot = health.Aggregate(_snapshot.With(report, _services.Time.GetTimestamp()), (merged, each) => merged.With(each));
+        _unchangedRounds = hasChanged || _published is null || !_snapshot.IsEquivalentTo(_published) ? 0 : _unchangedRounds + 1;
+        if (_unchangedRounds < RoundsAfterChange || _unchangedRounds % RoundsPerRepublish == 0)
+            Publish(_snapshot);
         else
-            Context.Parent.Tell(new GossipMessages.QuietPicture(_picture));
+            Context.Parent.Tell(new GossipMessages.UnchangedSnapshot(_snapshot));
         foreach (var peer in PeerAddresses())
             Send(Context.OnNode(peer), report, health);
     }
 
-    // The version must also grow over restarts of this actor, and the clock of the process does.
+    // The version must also increase across restarts of this actor, so it is based on the process clock.
     private ClusterMessages.NodeReport OwnReport()
     {
         _version = Math.Max(_version + 1, _services.Time.GetTimestamp());
-        return _services.Sources.Report(_facts, _picture, _incarnation, _version);
+        return _services.Sources.Report(_facts, _snapshot, _incarnation, _version);
     }
 
     private void SendAll(ICanTell peer)
@@ -309,27 +314,27 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
             peer.Tell(each, Self);
     }
 
-    private void Merge(ClusterPicture merged)
+    private void Merge(ClusterSnapshot merged)
     {
-        if (!ReferenceEquals(merged, _picture))
-            ShowNews(merged);
+        if (!ReferenceEquals(merged, _snapshot))
+            PublishChange(merged);
     }
 
-    private void ShowNews(ClusterPicture picture)
+    private void PublishChange(ClusterSnapshot snapshot)
     {
-        _quietRounds = 0;
-        Show(picture);
+        _unchangedRounds = 0;
+        Publish(snapshot);
     }
 
-    private void Show(ClusterPicture picture)
+    private void Publish(ClusterSnapshot snapshot)
     {
-        _shown = _picture = picture;
-        Timers.Cancel(nameof(ShowPicture));
-        Context.Parent.Tell(picture);
+        _published = _snapshot = snapshot;
+        Timers.Cancel(nameof(PublishSnapshot));
+        Context.Parent.Tell(snapshot);
     }
 
     private IEnumerable<Address> PeerAddresses() =>
-        _picture.View.Nodes.Values.Select(node => node.Address).Where(address => !address.Equals(_picture.View.Self));
+        _snapshot.View.Nodes.Values.Select(node => node.Address).Where(address => !address.Equals(_snapshot.View.Self));
 
     private sealed record StatusChanged : INodeMessage;
 
@@ -338,9 +343,9 @@ public sealed class GossipActor : ReceiveActor, IWithTimers
         public static readonly SendReports Instance = new();
     }
 
-    private sealed class ShowPicture : INodeMessage
+    private sealed class PublishSnapshot : INodeMessage
     {
-        public static readonly ShowPicture Instance = new();
+        public static readonly PublishSnapshot Instance = new();
     }
 
     private sealed class Tick : INodeMessage

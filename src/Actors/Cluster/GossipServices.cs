@@ -3,4 +3,4 @@ using HaActors.Actors.Intent;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>What the gossip actor depends on.</summary>
-public sealed record GossipServices(PlanMemory Memory, IntentMemory Intent, ReportSources Sources, TimeProvider Time);
+public sealed record GossipServices(RetainedClusterState Memory, IntentMemory Intent, ReportSources Sources, TimeProvider Time);

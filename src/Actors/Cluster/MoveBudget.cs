@@ -2,12 +2,12 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>Counts the moves of the last interval, so that a plan knows how many are left to it. Belongs to the planner actor.</summary>
+/// <summary>Counts the moves of the last interval, to determine how many the next plan may make. Owned by the planner actor.</summary>
 internal sealed class MoveBudget(PlacementSettings settings, TimeProvider time)
 {
     private readonly Queue<(long At, int Moves)> _spent = new();
 
-    public int Left
+    public int Remaining
     {
         get
         {

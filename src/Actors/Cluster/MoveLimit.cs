@@ -1,31 +1,31 @@
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Keeps a plan within a number of moves: of the moves that can wait, those that even out most are made. What is left stays with
-/// its holder, and is what the next plan has to do: all of them together are still the fewest.
+/// Limits the number of moves in a plan. Of the deferrable moves, it keeps those that improve the balance most. The other VIPs stay on
+/// their current owners until the next plan, and the total number of moves remains minimal.
 /// </summary>
 internal static class MoveLimit
 {
-    /// <returns>Moves that can wait and are made, and those that wait.</returns>
-    public static (int Moves, int Deferred) Keep(PlanningBoard board, int most)
+    /// <returns>The number of deferrable moves that are made, and the number that are deferred.</returns>
+    public static (int Moves, int Deferred) Apply(PlannerState board, int maxMoves)
     {
-        var waiting = board.Vips.Where(board.CanWait).Select(spot => (Spot: spot, To: spot.Owner)).ToList();
-        if (waiting.Count <= most)
+        var waiting = board.Vips.Where(board.IsDeferrableMove).Select(spot => (Spot: spot, To: spot.Owner)).ToList();
+        if (waiting.Count <= maxMoves)
             return (waiting.Count, 0);
 
-        waiting.ForEach(move => board.Shift(move.Spot, move.Spot.Holder));
-        for (var made = 0; made < most; made++)
+        waiting.ForEach(move => board.SetOwner(move.Spot, move.Spot.Holder));
+        for (var made = 0; made < maxMoves; made++)
         {
             var best = waiting.MaxBy(move => Gain(board, move.Spot, move.To));
-            board.Shift(best.Spot, best.To);
+            board.SetOwner(best.Spot, best.To);
             waiting.Remove(best);
         }
 
-        return (most, waiting.Count);
+        return (maxMoves, waiting.Count);
     }
 
-    // The loads' squares by weight, as the balance is measured; a drained or weightless holder is to be emptied anyway.
-    private static double Gain(PlanningBoard board, VipSpot spot, int to)
+    // Uses the balance measure, load squared by weight. An owner that is drained or has weight 0 must be emptied in any case.
+    private static double Gain(PlannerState board, VipPlacement spot, int to)
     {
         var weight = spot.Vip.Weight;
         var leaves = spot.Fitness[spot.Holder] == Fitness.Good

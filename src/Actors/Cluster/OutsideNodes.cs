@@ -3,32 +3,32 @@ using System.Collections.Immutable;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Whether nodes of this site run outside of its cluster, as those of an earlier version do whose messages this one cannot read, or those with other
-/// keys. Adverts are all that binds the two halves. One per process; any thread.
+/// Records whether nodes of this site run outside the cluster, for example with an incompatible earlier version or with other keys. Only
+/// adverts coordinate the two groups. One per process; thread-safe.
 /// </summary>
 public sealed class OutsideNodes
 {
-    private volatile bool _areThere;
-    private volatile bool _areComing;
-    private volatile ImmutableHashSet<string> _vacant = [];
+    private volatile bool _arePresent;
+    private volatile bool _areJoining;
+    private volatile ImmutableHashSet<string> _vacantSeeds = [];
 
-    public bool AreThere
+    public bool ArePresent
     {
-        get => _areThere;
-        set => _areThere = value;
+        get => _arePresent;
+        set => _arePresent = value;
     }
 
-    /// <summary>Hosts of seeds whose machines say that no node runs there, as before they are moved from keepalived.</summary>
-    public ImmutableHashSet<string> Vacant
+    /// <summary>Seed hosts that report that no node runs there, for example before their migration from keepalived.</summary>
+    public ImmutableHashSet<string> VacantSeeds
     {
-        get => _vacant;
-        set => _vacant = value;
+        get => _vacantSeeds;
+        set => _vacantSeeds = value;
     }
 
-    /// <summary>Whether a seed has answered that it has no cluster yet, so that it will join this one in a moment.</summary>
-    public bool AreComing
+    /// <summary>Whether a seed has replied that it has no cluster yet, so it is about to join this one.</summary>
+    public bool AreJoining
     {
-        get => _areComing;
-        set => _areComing = value;
+        get => _areJoining;
+        set => _areJoining = value;
     }
 }

@@ -3,27 +3,28 @@ using System.Collections.Immutable;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// The planner: a pure function from the state of the cluster to a full ranking of the nodes per VIP. In order of importance:
-/// eligibility; fitness; pins; VIPs that are to be apart; loads in proportion to weights; fewest moves from the present owners
-/// (of one that must give a VIP up: from its successor on the wire); homes (before the moves, if they are to return home); the last plan; runners-up spread so that the loss of any one node leaves the survivors apart and balanced without a new
-/// plan; name order.
-/// An unchanged world gives back the plan in force itself.
+/// A pure function from the cluster state to a full ranking of the nodes per VIP. If nothing has changed, it returns the active plan
+/// instance. The criteria, in order of importance: <list type="number"><item>Eligibility.</item> <item>Fitness.</item> <item>Pins.</item>
+/// <item>Anti-affinity ("apart").</item> <item>Loads in proportion to weights.</item> <item>Fewest moves from the current owners. If an
+/// owner must release a VIP, its successor on the wire counts instead.</item> <item>Homes. With return-home, these rank above the fewest
+/// moves.</item> <item>The last plan.</item> <item>Runners-up that keep anti-affinity and balance after the loss of any one node, without a
+/// new plan.</item> <item>Name order.</item></list>
 /// </summary>
 public static class PlacementPlanner
 {
     /// <summary>The plan for the input; <see cref="PlannerInput.Last"/> itself if nothing would change.</summary>
     public static Plan Make(PlannerInput input) => Decide(input).Plan;
 
-    /// <summary>The plan, with no more moves than the input allows, and how many are left for later.</summary>
+    /// <summary>Makes a plan within the input's move limit, and counts the deferred moves.</summary>
     public static PlanDecision Decide(PlannerInput input)
     {
-        var board = new PlanningBoard(VipUnits.Join(input));
+        var board = new PlannerState(SyncGroupPlanning.Collapse(input));
         RankOwners(board, input.ReturnHome);
-        var (moves, deferred) = MoveLimit.Keep(board, input.MostMoves);
-        foreach (var owned in board.Vips.Where(spot => !spot.Frozen && spot.Owner >= 0).ToLookup(spot => spot.Owner))
+        var (moves, deferred) = MoveLimit.Apply(board, input.MaxMoves);
+        foreach (var owned in board.Vips.Where(placement => !placement.Frozen && placement.Owner >= 0).ToLookup(placement => placement.Owner))
             RankRunnersUp(board, owned.Key, [.. owned]);
 
-        var rankings = VipUnits.Spread(board.Vips.ToImmutableSortedDictionary(spot => spot.Vip.Name, board.RankingOf, StringComparer.Ordinal), input.Vips);
+        var rankings = SyncGroupPlanning.Expand(board.Vips.ToImmutableSortedDictionary(placement => placement.Vip.Name, board.RankingOf, StringComparer.Ordinal), input.Vips);
         var plan = new Plan(input.Last.Epoch + 1, input.Leader, rankings, input.Pins)
         {
             Drains = input.Drains,
@@ -38,66 +39,66 @@ public static class PlacementPlanner
     {
         Rankings = plan.Rankings.ToImmutableSortedDictionary(
             pair => pair.Key,
-            pair => last.Rankings.TryGetValue(pair.Key, out var before) && before.IsAs(pair.Value)
+            pair => last.Rankings.TryGetValue(pair.Key, out var before) && before.SamePlacement(pair.Value)
                 ? before
                 : pair.Value,
             StringComparer.Ordinal),
     };
 
-    private static void RankOwners(PlanningBoard board, bool returnHome)
+    private static void RankOwners(PlannerState board, bool returnHome)
     {
-        foreach (var spots in HeaviestFirst(board.Vips.Where(spot => !spot.Frozen)))
+        foreach (var placements in HeaviestFirst(board.Vips.Where(placement => !placement.Frozen)))
         {
-            Assign(board, spots, board.Loads, board.GroupCounts, PlanningBoard.OwnerCandidates, (spot, node) => OwnCost.Of(
-                Off(spot.Heir, node), Off(spot.Home, node), Off(spot.LastOwner, node), returnHome));
+            Assign(board, placements, board.Loads, board.GroupCounts, PlannerState.OwnerCandidates, (placement, node) => PlacementCost.Of(
+                Differs(placement.Successor, node), Differs(placement.Home, node), Differs(placement.LastOwner, node), returnHome));
         }
     }
 
-    // If this owner dies, its VIPs fall to their runners-up: those are chosen as if the owner were gone and all others stayed.
-    private static void RankRunnersUp(PlanningBoard board, int owner, List<VipSpot> owned)
+    // If this owner fails, its VIPs go to their runners-up. They are chosen as if only this owner were gone.
+    private static void RankRunnersUp(PlannerState board, int owner, List<VipPlacement> owned)
     {
         var loads = (long[])board.Loads.Clone();
         int[][] counts = [.. board.GroupCounts.Select(row => (int[])row.Clone())];
-        foreach (var spots in HeaviestFirst(owned))
+        foreach (var placements in HeaviestFirst(owned))
         {
-            Assign(board, spots, loads, counts, spot => FitnessTable.Fittest(spot.Fitness, owner), (spot, node) => OwnCost.Of(
-                spot.LastOwner == owner && Off(spot.LastRunnerUp, node), Off(spot.Home, node), false));
+            Assign(board, placements, loads, counts, placement => FitnessTable.Fittest(placement.Fitness, owner), (placement, node) => PlacementCost.Of(
+                placement.LastOwner == owner && Differs(placement.LastRunnerUp, node), Differs(placement.Home, node), false));
         }
     }
 
-    private static IEnumerable<List<VipSpot>> HeaviestFirst(IEnumerable<VipSpot> spots) =>
-        spots.GroupBy(spot => spot.Vip.Weight).OrderByDescending(group => group.Key).Select(group => group.ToList());
+    private static IEnumerable<List<VipPlacement>> HeaviestFirst(IEnumerable<VipPlacement> placements) =>
+        placements.GroupBy(placement => placement.Vip.Weight).OrderByDescending(group => group.Key).Select(group => group.ToList());
 
-    private static bool Off(int wanted, int node) => wanted >= 0 && wanted != node;
+    private static bool Differs(int wanted, int node) => wanted >= 0 && wanted != node;
 
     // A VIP that no node may hold at this rank is left out.
     private static void Assign(
-        PlanningBoard board,
-        List<VipSpot> spots,
+        PlannerState board,
+        List<VipPlacement> placements,
         long[] loads,
         int[][] counts,
-        Func<VipSpot, List<int>> candidates,
-        Func<VipSpot, int, long> cost)
+        Func<VipPlacement, List<int>> candidates,
+        Func<VipPlacement, int, long> cost)
     {
-        var placed = new List<VipSpot>(spots.Count);
-        var costs = new List<long[]>(spots.Count);
-        foreach (var spot in spots)
+        var placed = new List<VipPlacement>(placements.Count);
+        var costs = new List<long[]>(placements.Count);
+        foreach (var placement in placements)
         {
-            if (candidates(spot) is { Count: > 0 } allowed)
+            if (candidates(placement) is { Count: > 0 } allowed)
             {
                 var row = new long[board.Nodes.Length];
-                Array.Fill(row, OwnCost.Forbidden);
-                allowed.ForEach(node => row[node] = cost(spot, node));
-                placed.Add(spot);
+                Array.Fill(row, PlacementCost.Forbidden);
+                allowed.ForEach(node => row[node] = cost(placement, node));
+                placed.Add(placement);
                 costs.Add(row);
             }
         }
 
         if (placed.Count > 0)
         {
-            var nodes = Assignment.Solve(new AssignmentProblem([.. costs], placed[0].Vip.Weight, board.Weights, loads)
+            var nodes = AssignmentSolver.Solve(new AssignmentProblem([.. costs], placed[0].Vip.Weight, board.Weights, loads)
             {
-                Groups = [.. placed.Select(spot => spot.Group)],
+                Groups = [.. placed.Select(placement => placement.Group)],
                 GroupCounts = counts,
             });
             for (var i = 0; i < nodes.Length; i++)

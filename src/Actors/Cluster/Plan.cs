@@ -4,10 +4,11 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Who should own each VIP, decided by the leader and gossiped to all. Of two plans the one with the later <see cref="PlanStamp"/> is in force.
+/// The intended owner of each VIP, decided by the leader and gossiped to all nodes. The plan with the latest <see cref="PlanStamp"/> is
+/// active.
 /// </summary>
-/// <param name="Epoch">Counts the plans of a cluster, from 1.</param>
-/// <param name="Leader">Cluster address of the node that made it.</param>
+/// <param name="Epoch">The plan's sequence number in the cluster, from 1.</param>
+/// <param name="Leader">The cluster address of the node that made the plan.</param>
 /// <param name="Rankings">By VIP name.</param>
 /// <param name="Pins">The pins that the plan follows, by VIP name. A copy of the operator intent.</param>
 public sealed record Plan(
@@ -25,13 +26,13 @@ public sealed record Plan(
     /// <summary>True if release 0.1 made the plan. That release keeps drains and pins only in its plans.</summary>
     public bool IsLegacy => Epoch > 0 && Members is null;
 
-    /// <summary>When the first plan of this cluster was made, seconds since 1970; 0: by a node of an earlier version, or no plan.</summary>
+    /// <summary>When the cluster's first plan was made, in Unix seconds. 0 if an earlier version made it or there is no plan.</summary>
     public long Origin { get; init; }
 
-    /// <summary>Its place among all plans.</summary>
+    /// <summary>The key that orders plans.</summary>
     public PlanStamp Stamp => new(Origin, Epoch, Leader);
 
-    /// <summary>What a cluster has before its first plan.</summary>
+    /// <summary>The placeholder before a cluster's first plan.</summary>
     public static readonly Plan None = new(
         0,
         "",
@@ -41,30 +42,30 @@ public sealed record Plan(
     /// <summary>False if the plan was made while the node was not a member.</summary>
     public bool Includes(string node) => Members?.Contains(node) ?? true;
 
-    /// <summary>Whether this plan takes the place of another.</summary>
+    /// <summary>Whether this plan replaces the other.</summary>
     public bool Supersedes(Plan other) => Stamp.IsLaterThan(other.Stamp);
 
-    /// <summary>Whether both ask the same of every node, whatever their epochs and reasons.</summary>
+    /// <summary>Whether both plans have the same effect on every node, ignoring epochs and reasons.</summary>
     public bool SamePlacement(Plan other) =>
         Pins.SequenceEqual(other.Pins)
         && Drains.SetEquals(other.Drains)
         && (Rankings.IsEmpty || (Members ?? []).SetEquals(other.Members ?? []))
         && Rankings.Count == other.Rankings.Count
         && Rankings.All(pair => other.Rankings.TryGetValue(pair.Key, out var ranking)
-            && pair.Value.IsAs(ranking));
+            && pair.Value.SamePlacement(ranking));
 }
 
-/// <summary>The nodes in the order in which they should own a VIP.</summary>
-/// <param name="Nodes">Node names; the first should own it, each next one takes over when those before it are gone.</param>
-/// <param name="Reason">Why the first is first, for operators.</param>
+/// <summary>The nodes in order of preference as a VIP's owner.</summary>
+/// <param name="Nodes">Node names. The first should own the VIP; each following node takes over if all before it are gone.</param>
+/// <param name="Reason">Why the first node was chosen, for operators.</param>
 public sealed record VipRanking(ImmutableArray<string> Nodes, string Reason)
 {
-    /// <summary>Whether the first takes the VIP from a living owner, which must give it up, although <c>preempt = false</c>.</summary>
+    /// <summary>Whether the first node takes the VIP from a live owner that must release it, despite <c>preempt = false</c>.</summary>
     public bool IsRelief { get; init; }
 
-    /// <summary>Whether the only node that is there had better not own it: any other router that takes part may have it.</summary>
+    /// <summary>Whether the only node present is unfit to own the VIP, so that any other router in the election may take it.</summary>
     public bool IsSpared { get; init; }
 
-    /// <summary>Whether both ask the same of every node, whatever their reasons.</summary>
-    public bool IsAs(VipRanking other) => IsRelief == other.IsRelief && IsSpared == other.IsSpared && Nodes.SequenceEqual(other.Nodes);
+    /// <summary>Whether both rankings have the same effect on every node, ignoring reasons.</summary>
+    public bool SamePlacement(VipRanking other) => IsRelief == other.IsRelief && IsSpared == other.IsSpared && Nodes.SequenceEqual(other.Nodes);
 }

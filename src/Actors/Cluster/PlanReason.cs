@@ -3,11 +3,11 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>Says in words why a plan puts a node first for a VIP.</summary>
+/// <summary>Describes why a plan ranks a node first for a VIP.</summary>
 internal static class PlanReason
 {
-    /// <summary>Of a VIP that no member of the cluster is eligible for.</summary>
-    public static string Nobody(VipSettings vip) =>
+    /// <summary>The reason for a VIP that no cluster member is eligible for.</summary>
+    public static string NoEligibleNode(VipSettings vip) =>
         $"nobody may own it: no member is called as ha.vips.{vip.Name}.eligible says ({string.Join(", ", vip.Eligible)})";
 
     public static string For(

@@ -8,15 +8,15 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Makes the plans while a majority follows this node as its leader. A plan is derived from the operator intent, the members and the current
-/// owners. One per node, created by the guardian, which feeds it pictures and carries its plans to the gossip actor.
+/// Makes the plans while a majority follows this node as its leader. A plan is derived from the operator intent, the members and the
+/// current owners. One per node, created by the guardian, which sends it snapshots and forwards its plans to the gossip actor.
 /// </summary>
 public sealed class PlannerActor : ReceiveActor, IWithTimers
 {
-    // A world that never comes to rest shall not put off the plan for ever.
-    private const int LongestHoldDownFactor = 10;
+    // Continuous changes must not postpone the plan forever.
+    private const int MaxHoldDownFactor = 10;
 
-    private const string NoPicture = "this node knows nothing of a cluster yet";
+    private const string NoSnapshotError = "this node knows nothing of a cluster yet";
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly NodeTimings _timings;
@@ -26,12 +26,12 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
     private readonly MoveBudget _budget;
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
     private ServiceSettings _settings;
-    private ClusterPicture? _picture;
+    private ClusterSnapshot? _snapshot;
     private Plan _result = Plan.None;
-    private ImmutableHashSet<string> _present = [];     // when this node planned last
-    private ImmutableHashSet<string> _missed = [];      // out of reach then
-    private string? _planned;
-    private string? _awaited;
+    private ImmutableHashSet<string> _upAtLastPlan = [];
+    private ImmutableHashSet<string> _unreachableAtLastPlan = [];
+    private string? _plannedTrigger;
+    private string? _pendingTrigger;
     private long _planSince;
     private long _unsettledSince;
     private long _changedAt;
@@ -42,16 +42,16 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
         (_flaps, _budget) = (new FlapScores(settings.Placement, time), new MoveBudget(settings.Placement, time));
         _unsettledSince = time.GetTimestamp();
 
-        Receive<ClusterPicture>(PictureChanged);
-        Receive<SpreadMessages.SlotsDealt>(dealt => _slots[dealt.Vip] = dealt.Shares);
+        Receive<ClusterSnapshot>(OnSnapshot);
+        Receive<SpreadMessages.SlotsAssigned>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
-        Receive<PlanNow>(_ => Waited());
+        Receive<PlanNow>(_ => OnPlanTimer());
         // Release 0.1 sends its operators' commands to the leader's planner.
         Receive<ClusterMessages.PinVip>(Context.Parent.Tell);
         Receive<ClusterMessages.UnpinVip>(Context.Parent.Tell);
         Receive<ClusterMessages.DrainNode>(Context.Parent.Tell);
         Receive<AdminMessages.ExplainVip>(explain => Sender.Tell(Explain(explain.Vip)));
-        Receive<AdminMessages.WhatIf>(question => Sender.Tell(Imagine(question)));
+        Receive<AdminMessages.WhatIf>(query => Sender.Tell(Simulate(query)));
         Receive<ClusterMessages.Unreadable>(_ => { });
     }
 
@@ -60,53 +60,53 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
     public static Props Props(ServiceSettings settings, NodeTimings timings, TimeProvider time, OutsideNodes outside) =>
         Akka.Actor.Props.Create(() => new PlannerActor(settings, timings, time, outside));
 
-    private bool HasWaited => _time.GetElapsedTime(_unsettledSince) > _timings.ReportTimeout;
+    private bool SyncTimedOut => _time.GetElapsedTime(_unsettledSince) > _timings.ReportTimeout;
 
-    private bool MayHoldLonger => _time.GetElapsedTime(_changedAt) < _settings.Placement.HoldDown * LongestHoldDownFactor;
+    private bool CanExtendHoldDown => _time.GetElapsedTime(_changedAt) < _settings.Placement.HoldDown * MaxHoldDownFactor;
 
-    private void PictureChanged(ClusterPicture picture)
+    private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        if (_picture is null || PlanningRules.IsInSync(_picture) || !_picture.View.Nodes.Keys.SequenceEqual(picture.View.Nodes.Keys))
+        if (_snapshot is null || PlanningPolicy.IsInSync(_snapshot) || !_snapshot.View.Nodes.Keys.SequenceEqual(snapshot.View.Nodes.Keys))
             _unsettledSince = _time.GetTimestamp();
 
-        if (_picture is not null)
+        if (_snapshot is not null)
         {
-            // A plan made here may not have been round through the gossip actor yet.
-            picture = picture.With(_picture.Plan);
-            _flaps.Observe(_picture, picture);
+            // A plan made here may not have come back from the gossip actor yet.
+            snapshot = snapshot.With(_snapshot.Plan);
+            _flaps.Observe(_snapshot, snapshot);
         }
 
-        if (_picture?.Plan.Stamp != picture.Plan.Stamp)
+        if (_snapshot?.Plan.Stamp != snapshot.Plan.Stamp)
             _planSince = _time.GetTimestamp();
 
-        _picture = picture;
-        if (!PlanningRules.MayPlan(picture, HasWaited))
+        _snapshot = snapshot;
+        if (!PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
         {
-            // Whoever becomes leader plans once, in case its predecessor died before it could.
-            (_planned, _awaited, _present) = (null, null, []);
+            // A new leader always plans once, in case its predecessor failed before it could.
+            (_plannedTrigger, _pendingTrigger, _upAtLastPlan) = (null, null, []);
             Timers.Cancel(nameof(PlanNow));
             Timers.Cancel(nameof(MoveInterval));
             return;
         }
 
-        var trigger = TriggerOf(picture);
-        if (picture.Plan.Epoch > 0 && !PlanOrders.Of(picture.Intent).AreFollowedBy(picture.Plan))
+        var trigger = TriggerOf(snapshot);
+        if (snapshot.Plan.Epoch > 0 && !PlanConstraints.Of(snapshot.Intent).AreFollowedBy(snapshot.Plan))
         {
             // An operator is waiting.
             MakePlan();
         }
-        else if (trigger == _planned && _result.Stamp == picture.Plan.Stamp)
+        else if (trigger == _plannedTrigger && _result.Stamp == snapshot.Plan.Stamp)
         {
             // Nothing has changed, and no other leader's plan has replaced the last one made here.
-            _awaited = null;
+            _pendingTrigger = null;
             Timers.Cancel(nameof(PlanNow));
         }
-        else if (!_present.IsSupersetOf(UpIn(picture)) && PlanningRules.IsComplete(picture, _settings))
+        else if (!_upAtLastPlan.IsSupersetOf(UpNodes(snapshot)) && PlanningPolicy.IsComplete(snapshot, _settings))
         {
-            // The last node that was missing has come.
+            // The last missing node has joined.
             MakePlan();
         }
-        else if (trigger != _awaited)
+        else if (trigger != _pendingTrigger)
         {
             HoldDown(trigger);
         }
@@ -114,18 +114,19 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
 
     private void HoldDown(string trigger)
     {
-        if (_awaited is null)
+        if (_pendingTrigger is null)
             _changedAt = _time.GetTimestamp();
 
-        _awaited = trigger;
-        if (!Timers.IsTimerActive(nameof(PlanNow)) || MayHoldLonger)
+        _pendingTrigger = trigger;
+        if (!Timers.IsTimerActive(nameof(PlanNow)) || CanExtendHoldDown)
             Timers.StartSingleTimer(nameof(PlanNow), PlanNow.Instance, _settings.Placement.HoldDown);
     }
 
-    private void Waited()
+    private void OnPlanTimer()
     {
-        // A first plan without the seeds that are about to join gives their share to others, who hand it over only in steps of max-moves.
-        if (_awaited is { } trigger && _picture?.Plan == Plan.None && _outside.AreComing && MayHoldLonger)
+        // Waits for seeds that are about to join. Otherwise the first plan gives their share to other nodes, which return it only in steps
+        // of max-moves.
+        if (_pendingTrigger is { } trigger && _snapshot?.Plan == Plan.None && _outside.AreJoining && CanExtendHoldDown)
             HoldDown(trigger);
         else
             MakePlan();
@@ -133,16 +134,16 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
 
     private void MakePlan()
     {
-        if (_picture is { } picture && PlanningRules.MayPlan(picture, HasWaited))
+        if (_snapshot is { } snapshot && PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
         {
             Timers.Cancel(nameof(PlanNow));
-            MakePlan(picture);
+            MakePlan(snapshot);
         }
     }
 
-    private void MakePlan(ClusterPicture picture)
+    private void MakePlan(ClusterSnapshot snapshot)
     {
-        var input = InputFrom(picture) with { MostMoves = _budget.Left };
+        var input = InputFrom(snapshot) with { MaxMoves = _budget.Remaining };
         var decision = PlacementPlanner.Decide(input);
         var plan = decision.Plan;
         _result = plan;
@@ -154,31 +155,31 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
 
         if (!ReferenceEquals(plan, input.Last))
         {
-            Publish(picture, input.Last, plan);
+            Publish(snapshot, input.Last, plan);
             _budget.Spend(decision.Moves);
         }
 
-        _present = [.. UpIn(picture)];
-        _missed = [.. input.Nodes.Where(node => !node.Reachable).Select(node => node.Name)];
-        (_planned, _awaited) = (TriggerOf(_picture!), null);
+        _upAtLastPlan = [.. UpNodes(snapshot)];
+        _unreachableAtLastPlan = [.. input.Nodes.Where(node => !node.Reachable).Select(node => node.Name)];
+        (_plannedTrigger, _pendingTrigger) = (TriggerOf(_snapshot!), null);
     }
 
-    private string TriggerOf(ClusterPicture picture) => PlanningRules.Trigger(InputFrom(picture), _settings.Revision, _missed);
+    private string TriggerOf(ClusterSnapshot snapshot) => PlanningPolicy.Trigger(InputFrom(snapshot), _settings.Revision, _unreachableAtLastPlan);
 
-    private void Publish(ClusterPicture picture, Plan last, Plan plan)
+    private void Publish(ClusterSnapshot snapshot, Plan last, Plan plan)
     {
         foreach (var (vip, ranking) in plan.Rankings)
         {
             if (!last.Rankings.TryGetValue(vip, out var before) || before != ranking)
-                Tell(plan.Epoch, vip, ranking);
+                LogRanking(plan.Epoch, vip, ranking);
         }
 
-        _picture = picture.With(plan);
+        _snapshot = snapshot.With(plan);
         _planSince = _time.GetTimestamp();
         Context.Parent.Tell(new GossipMessages.PlanMade(plan));
     }
 
-    private void Tell(long epoch, string vip, VipRanking ranking)
+    private void LogRanking(long epoch, string vip, VipRanking ranking)
     {
         if (ranking.Nodes.IsEmpty)
             _log.Warning("Plan {0}: {1}: {2}", epoch, vip, ranking.Reason);
@@ -186,23 +187,23 @@ public sealed class PlannerActor : ReceiveActor, IWithTimers
             _log.Info("Plan {0}: {1} ranked {2}: {3}", epoch, vip, string.Join(' ', ranking.Nodes), ranking.Reason);
     }
 
-    private static IEnumerable<string> UpIn(ClusterPicture picture) => picture.View.Nodes.Values.Where(node => node.IsUp).Select(node => node.Name);
+    private static IEnumerable<string> UpNodes(ClusterSnapshot snapshot) => snapshot.View.Nodes.Values.Where(node => node.IsUp).Select(node => node.Name);
 
     private TimeSpan MoveInterval => _settings.Placement.MoveInterval;
 
-    private PlannerInput InputFrom(ClusterPicture picture)
+    private PlannerInput InputFrom(ClusterSnapshot snapshot)
     {
-        var isMoving = _time.GetElapsedTime(_planSince) < _timings.HandOverLimit;
-        return PlanningRules.InputFrom(picture, _settings, PlanOrders.Of(picture.Intent), _flaps, isMoving) with { Now = _time.GetUtcNow() };
+        var isMoving = _time.GetElapsedTime(_planSince) < _timings.HandoverTimeout;
+        return PlanningPolicy.InputFrom(snapshot, _settings, PlanConstraints.Of(snapshot.Intent), _flaps, isMoving) with { Now = _time.GetUtcNow() };
     }
 
-    private AdminMessages.ExplainTable Explain(string vip) => _picture is { } picture
-        ? Explanation.Of(vip, InputFrom(picture), SpreadMembers.Counted(vip, picture, _slots.GetValueOrDefault(vip, [])))
-        : new AdminMessages.ExplainTable([], NoPicture);
+    private AdminMessages.ExplainTable Explain(string vip) => _snapshot is { } snapshot
+        ? PlacementExplanation.Of(vip, InputFrom(snapshot), SpreadMembers.WithConnectionCounts(vip, snapshot, _slots.GetValueOrDefault(vip, [])))
+        : new AdminMessages.ExplainTable([], NoSnapshotError);
 
-    private AdminMessages.WhatIfTable Imagine(AdminMessages.WhatIf question) => _picture is { } picture
-        ? WhatIf.Answer(question.Change, question.Node, InputFrom(picture))
-        : new AdminMessages.WhatIfTable([], NoPicture);
+    private AdminMessages.WhatIfTable Simulate(AdminMessages.WhatIf query) => _snapshot is { } snapshot
+        ? WhatIf.Simulate(query.Change, query.Node, InputFrom(snapshot))
+        : new AdminMessages.WhatIfTable([], NoSnapshotError);
 
     private sealed class PlanNow : INodeMessage
     {

@@ -4,15 +4,13 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>All that a plan depends on.</summary>
+/// <summary>Everything that a plan depends on.</summary>
 /// <param name="Nodes">The nodes that may be ranked, in any order.</param>
 /// <param name="Vips">The VIPs to place, in any order.</param>
-/// <param name="Owners">
-/// Which node is Master for a VIP now, by VIP name: what the nodes report, or where moves lead that are under way.
-/// </param>
-/// <param name="Last">The plan in force; <see cref="Plan.None"/>: none yet. Its pins are ignored in favour of <paramref name="Pins"/>.</param>
-/// <param name="Pins">Node by VIP name.</param>
-/// <param name="Leader">Cluster address of the node that plans.</param>
+/// <param name="Owners">The current Master by VIP name, as reported by the nodes, or the target of a move in progress.</param>
+/// <param name="Last">The active plan, or <see cref="Plan.None"/>. Its pins are ignored in favour of <paramref name="Pins"/>.</param>
+/// <param name="Pins">The pinned node, by VIP name.</param>
+/// <param name="Leader">The cluster address of the planning node.</param>
 public sealed record PlannerInput(
     ImmutableArray<PlannerNode> Nodes,
     ImmutableArray<VipSettings> Vips,
@@ -21,59 +19,59 @@ public sealed record PlannerInput(
     ImmutableSortedDictionary<string, string> Pins,
     string Leader)
 {
-    /// <summary>When the plan is made; only the first one of a cluster keeps it.</summary>
+    /// <summary>The current time. Only a cluster's first plan stores it.</summary>
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UnixEpoch;
 
     /// <summary>
-    /// The planning node is the only member, and the other nodes are those that it remembers, out of reach. It plans for what it has itself; what it
-    /// has not stays as it was planned before, for somebody else may serve it.
+    /// True if the planning node is the only member; the other nodes are then remembered ones, marked unreachable. The node plans only the
+    /// VIPs that it owns. The others keep their rankings, because another node may be serving them.
     /// </summary>
     public bool IsAlone { get; init; }
 
-    /// <summary>VIPs that another router of the segment has, and no node.</summary>
-    public ImmutableDictionary<string, ClusterMessages.ForeignVip> Foreign { get; init; } = ImmutableDictionary<string, ClusterMessages.ForeignVip>.Empty;
+    /// <summary>VIPs owned by another router on the segment rather than by a node.</summary>
+    public ImmutableDictionary<string, ClusterMessages.ForeignVip> ExternalMasters { get; init; } = ImmutableDictionary<string, ClusterMessages.ForeignVip>.Empty;
 
-    /// <summary>Nodes that an operator wants empty; <see cref="PlannerNode.Drained"/> is what the planner goes by.</summary>
+    /// <summary>The nodes that an operator has drained. The planner itself uses <see cref="PlannerNode.Drained"/>.</summary>
     public ImmutableSortedSet<string> Drains { get; init; } = Plan.None.Drains;
 
     /// <summary>Changes when the configuration of any node changes in a way that may matter to the plan.</summary>
     public string CatalogHashes { get; init; } = "";
 
-    /// <summary>Whether homes go before the fewest moves.</summary>
+    /// <summary>Whether returning VIPs to their homes takes precedence over minimizing moves.</summary>
     public bool ReturnHome { get; init; }
 
-    /// <summary>VIPs that have changed hands too often: they stay where they are as long as that serves.</summary>
-    public ImmutableHashSet<string> Restless { get; init; } = [];
+    /// <summary>VIPs that have changed owner too often. They stay on their owner while it can serve them.</summary>
+    public ImmutableHashSet<string> FlappingVips { get; init; } = [];
 
-    /// <summary>Most moves away from living, healthy owners.</summary>
-    public int MostMoves { get; init; } = int.MaxValue;
+    /// <summary>The maximum number of moves away from live, healthy owners.</summary>
+    public int MaxMoves { get; init; } = int.MaxValue;
 }
 
-/// <summary>What came of planning.</summary>
-/// <param name="Plan">The last plan itself if nothing would change.</param>
-/// <param name="Moves">Of the kind that <see cref="PlannerInput.MostMoves"/> limits.</param>
-/// <param name="Deferred">Moves of that kind over the limit, for a later plan.</param>
+/// <summary>The result of a planner run.</summary>
+/// <param name="Plan">The last plan instance if nothing changes.</param>
+/// <param name="Moves">The moves that count against <see cref="PlannerInput.MaxMoves"/>.</param>
+/// <param name="Deferred">The moves over that limit, left for a later plan.</param>
 public sealed record PlanDecision(Plan Plan, int Moves, int Deferred);
 
 /// <summary>A node as the planner sees it.</summary>
-/// <param name="Weight">0-1000; 0 holds VIPs only when no other good node can.</param>
-/// <param name="Drained">Holds VIPs only when no other node is left.</param>
-/// <param name="Reachable">False: the cluster cannot reach it but has not given it up; its VIPs stay ranked as they were.</param>
+/// <param name="Weight">0-1000. With 0, the node owns VIPs only if no other good node can.</param>
+/// <param name="Drained">The node owns VIPs only if no other node is left.</param>
+/// <param name="Reachable">False if the node is unreachable but not downed. Its VIPs then keep their rankings.</param>
 /// <param name="FailedBackends">Backends without a usable server, as the node sees them.</param>
 public sealed record PlannerNode(
     string Name, int Weight, bool Drained, bool Reachable, ImmutableHashSet<string> FailedBackends)
 {
-    /// <summary>About to stop: what it holds cannot wait.</summary>
+    /// <summary>The node is about to stop, so moves of its VIPs cannot be deferred.</summary>
     public bool Stopping { get; init; }
 
-    /// <summary>Has come and gone too often of late: it keeps what it holds and gets nothing more while another node can.</summary>
-    public bool Restless { get; init; }
+    /// <summary>The node has failed too often recently. It keeps its VIPs but gets no more while another node can take them.</summary>
+    public bool IsFlapping { get; init; }
 
-    /// <summary>Tracks of weight 0 that have failed there.</summary>
+    /// <summary>Tracks of weight 0 that have failed on the node.</summary>
     public ImmutableHashSet<string> FailedTracks { get; init; } = [];
 
-    /// <summary>VIPs that it could not take now: their interface has no link there, or the system refuses their addresses.</summary>
-    public ImmutableHashSet<string> IdleVips { get; init; } = [];
+    /// <summary>VIPs that the node cannot take now, because their interface has no link or the kernel rejects their addresses.</summary>
+    public ImmutableHashSet<string> UnavailableVips { get; init; } = [];
 
     /// <summary>VIPs that its configuration does not have.</summary>
     public ImmutableHashSet<string> MissingVips { get; init; } = [];
@@ -82,7 +80,7 @@ public sealed record PlannerNode(
     public ImmutableDictionary<string, string> Gaps { get; init; } = [];
 
     /// <summary>How fit the node is to own a VIP.</summary>
-    public Fitness FitnessFor(VipSettings vip) => (Drained, IllnessFor(vip) is null) switch
+    public Fitness FitnessFor(VipSettings vip) => (Drained, HealthFaultFor(vip) is null) switch
     {
         _ when MissingVips.Contains(vip.Name) || Gaps.ContainsKey(vip.Name) => Fitness.Incomplete,
         (true, true) => Fitness.Drained,
@@ -90,31 +88,31 @@ public sealed record PlannerNode(
         (false, false) => Fitness.Unhealthy,
         _ when !Reachable => Fitness.Unreachable,
         _ when Weight == 0 => Fitness.Weightless,
-        _ when Restless => Fitness.Restless,
+        _ when IsFlapping => Fitness.Restless,
         _ => Fitness.Good,
     };
 
-    /// <summary>What makes the node less than good for a VIP, in words that follow its name; null: nothing.</summary>
+    /// <summary>Describes why the node is not fully fit for a VIP, as text to follow the node's name. Null if it is fit.</summary>
     public string? FaultFor(VipSettings vip) => FitnessFor(vip) switch
     {
         Fitness.Incomplete => Gaps.TryGetValue(vip.Name, out var gap) ? $"lacks {gap}" : $"does not have {vip.Name} in its configuration",
-        Fitness.DrainedUnhealthy => $"{Withdrawal} and {IllnessFor(vip)}",
-        Fitness.Drained => Withdrawal,
-        Fitness.Unhealthy => IllnessFor(vip),
+        Fitness.DrainedUnhealthy => $"{WithdrawalReason} and {HealthFaultFor(vip)}",
+        Fitness.Drained => WithdrawalReason,
+        Fitness.Unhealthy => HealthFaultFor(vip),
         Fitness.Unreachable => "is out of the cluster's reach",
         Fitness.Weightless => "has weight 0",
         Fitness.Restless => "has come and gone too often (ha.placement.flap-threshold)",
         _ => null,
     };
 
-    private string Withdrawal => Stopping ? "is stopping" : "is drained";
+    private string WithdrawalReason => Stopping ? "is stopping" : "is drained";
 
-    private string? IllnessFor(VipSettings vip)
+    private string? HealthFaultFor(VipSettings vip)
     {
         if (vip.Track.FirstOrDefault(FailedTracks.Contains) is { } track)
             return $"fails track {track}";
 
-        if (IdleVips.Contains(vip.Name))
+        if (UnavailableVips.Contains(vip.Name))
             return "has no link for it, or the system refuses its addresses there";
 
         var failed = vip.Requires.Where(FailedBackends.Contains).ToList();
@@ -122,29 +120,31 @@ public sealed record PlannerNode(
     }
 }
 
-/// <summary>Classes of nodes for one VIP, best first. A worse one owns the VIP only when nobody better can: an address that
-/// answers badly is better than one that does not answer.</summary>
+/// <summary>
+/// How fit a node is for a VIP, best first. A worse node owns the VIP only if no better one can, because degraded service is better than
+/// none.
+/// </summary>
 public enum Fitness
 {
-    /// <summary>Healthy, willing, in reach.</summary>
+    /// <summary>Healthy, reachable and not drained.</summary>
     Good,
 
-    /// <summary>Has come and gone too often of late.</summary>
+    /// <summary>Flapping: the node has failed too often recently.</summary>
     Restless,
 
     /// <summary>Weight 0.</summary>
     Weightless,
 
-    /// <summary>Out of the cluster's reach, perhaps dead.</summary>
+    /// <summary>Unreachable from the cluster, possibly dead.</summary>
     Unreachable,
 
-    /// <summary>The VIP has no link there, a backend that it requires has no usable server, or a track of it has failed.</summary>
+    /// <summary>The VIP has no link on the node, a required backend has no usable server, or one of the VIP's tracks has failed.</summary>
     Unhealthy,
 
-    /// <summary>Shall hold none, by an operator's or its own wish.</summary>
+    /// <summary>Drained by an operator, or stopping.</summary>
     Drained,
 
-    /// <summary>Both of the last two.</summary>
+    /// <summary>Both drained and unhealthy.</summary>
     DrainedUnhealthy,
 
     /// <summary>Lacks an address, frontend or backend that other nodes have for the VIP.</summary>

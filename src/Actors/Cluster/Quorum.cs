@@ -10,41 +10,41 @@ internal static class Quorum
     /// The node that more than half of the full members report as their leader, or null. Akka elects a leader in each node's own view,
     /// so two nodes that cannot reach each other may both consider themselves the leader.
     /// </summary>
-    public static Address? Leader(ClusterPicture picture)
+    public static Address? Leader(ClusterSnapshot snapshot)
     {
-        if (picture.View.Leader is not { } leader)
+        if (snapshot.View.Leader is not { } leader)
             return null;
 
         var name = leader.ToString();
-        var members = picture.View.Nodes.Values.Where(node => node.IsFull).ToList();
+        var members = snapshot.View.Nodes.Values.Where(node => node.IsFullMember).ToList();
         return members.Count(Follows) * 2 > members.Count ? leader : null;
 
         // Release 0.1 does not report its leader.
-        bool Follows(NodeMember node) => node.Address.Equals(picture.View.Self)
-            || (picture.IsHeard(node.Name) && picture.HasReported(node) && (picture.Reports[node.Name].Leader ?? name) == name);
+        bool Follows(NodeMember node) => node.Address.Equals(snapshot.View.Self)
+            || (snapshot.HasCurrentReport(node.Name) && snapshot.HasReported(node) && (snapshot.Reports[node.Name].Leader ?? name) == name);
     }
 
     /// <summary>True if the leader that the majority follows has made or adopted the plan, or if this node is that leader.</summary>
-    public static bool Endorses(ClusterPicture picture, Plan plan) =>
-        Leader(picture) is { } leader
-        && (picture.View.IsLeader
+    public static bool Endorses(ClusterSnapshot snapshot, Plan plan) =>
+        Leader(snapshot) is { } leader
+        && (snapshot.View.IsLeader
             || plan.Leader == leader.ToString()
-            || picture.View.Nodes.Values.Any(node =>
-                node.Address.Equals(leader) && picture.HasReported(node) && picture.Reports[node.Name].PlanStamp == plan.Stamp));
+            || snapshot.View.Nodes.Values.Any(node =>
+                node.Address.Equals(leader) && snapshot.HasReported(node) && snapshot.Reports[node.Name].PlanStamp == plan.Stamp));
 
     /// <summary>
     /// The share of the site that this node reaches. The site consists of the members, the seeds and the failed nodes. A node that left
-    /// in order or was forgotten does not count.
+    /// gracefully or was forgotten does not count.
     /// </summary>
-    public static SiteShare Share(ClusterPicture picture, ImmutableArray<string> seeds)
+    public static SiteShare Share(ClusterSnapshot snapshot, ImmutableArray<string> seeds)
     {
-        var members = picture.View.Nodes.Values;
-        var site = seeds.Except(picture.Absent.Entries.Values.Where(absent => absent.IsExpected).Select(absent => absent.Address))
-            .Concat(picture.Absent.Lost.Where(lost => !picture.View.Nodes.ContainsKey(lost.Node)).Select(lost => lost.Address))
+        var members = snapshot.View.Nodes.Values;
+        var site = seeds.Except(snapshot.Absent.Entries.Values.Where(absent => absent.IsExpected).Select(absent => absent.Address))
+            .Concat(snapshot.Absent.Lost.Where(lost => !snapshot.View.Nodes.ContainsKey(lost.Node)).Select(lost => lost.Address))
             .Concat(members.Select(node => node.Endpoint))
             .Distinct()
             .Count();
-        var reached = picture.View.SelfIsUp ? members.Count(node => node.Reachable) : 0;
+        var reached = snapshot.View.SelfIsUp ? members.Count(node => node.Reachable) : 0;
         return reached * 2 > site ? SiteShare.Majority : reached > 0 && reached * 2 == site ? SiteShare.Half : SiteShare.Minority;
     }
 }

@@ -3,8 +3,8 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// Turns a rank into a VRRP priority. Planned priorities all lie above those of fallback rankings, so that a node that knows the
-/// cluster's plan never loses an address to one that does not.
+/// Maps a rank to a VRRP priority. All planned priorities are above the fallback priorities, so a node with the cluster's plan never loses
+/// an address to a node without it.
 /// </summary>
 public static class RankPriority
 {
@@ -17,9 +17,9 @@ public static class RankPriority
     /// <summary>Rank 0 of a fallback ranking.</summary>
     public const byte HighestFallback = 100;
 
-    // Steps apart, two successors' Skew_Times differ by 40/256 of the advertisement interval (RFC 9568 section 6.1): at 50 ms that
-    // is 7.8 ms, enough for the advert of the first to stop the second.
-    private const int WidestStep = 40;
+    // One step separates the Skew_Times of two successors by 40/256 of the advertisement interval (RFC 9568 section 6.1). At 50 ms that is
+    // 7.8 ms, enough for the advert of the first to stop the second.
+    private const int MaxStep = 40;
 
     /// <summary>Priority of a rank in a plan: 254 for the first, then at most 249, and never below 101.</summary>
     /// <param name="rank">From 0.</param>
@@ -30,11 +30,13 @@ public static class RankPriority
         return rank == 0 ? priority : (byte)Math.Max(LowestPlanned, Math.Min(priority, OwnerPriority.MaxBackup + 1 - rank));
     }
 
-    /// <summary>Priority of the only node when it had better not own the VIP: below those that people give their routers.</summary>
-    public const byte Spared = RedundancyMachine.LowestPriority;
+    /// <summary>
+    /// The priority of a sole node that is unfit to own the VIP. It is below the priorities commonly configured on routers.
+    /// </summary>
+    public const byte Spared = RedundancyMachine.MinPriority;
 
     /// <summary>Priority of a rank without a plan: 100 and down, never below 2.</summary>
-    public static byte Fallback(int rank, int nodes) => Spread(rank, nodes, HighestFallback, RedundancyMachine.LowestPriority);
+    public static byte Fallback(int rank, int nodes) => Spread(rank, nodes, HighestFallback, RedundancyMachine.MinPriority);
 
     private static byte Spread(int rank, int nodes, int highest, int lowest)
     {
@@ -44,5 +46,5 @@ public static class RankPriority
     }
 
     private static int Step(int nodes, int highest, int lowest) =>
-        nodes <= 1 ? WidestStep : Math.Clamp((highest - lowest) / (nodes - 1), 1, WidestStep);
+        nodes <= 1 ? MaxStep : Math.Clamp((highest - lowest) / (nodes - 1), 1, MaxStep);
 }

@@ -7,7 +7,7 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>Read-only access to the state of other components that goes into this node's report.</summary>
-public sealed class ReportSources(IRedundancyEngine engine, LocalStatus status, OutsideNodes outside, SpreadBook spread, PlannedMoves moves)
+public sealed class ReportSources(IRedundancyEngine engine, LocalStatus status, OutsideNodes outside, SpreadState spread, PlannedMoves moves)
 {
     /// <summary>Raised on any thread when the node's status changes, so that a report is due.</summary>
     public event Action? Changed
@@ -16,14 +16,14 @@ public sealed class ReportSources(IRedundancyEngine engine, LocalStatus status, 
         remove => status.Changed -= value;
     }
 
-    public ClusterMessages.NodeReport Report(LocalFacts facts, ClusterPicture picture, long incarnation, long version) =>
+    public ClusterMessages.NodeReport Report(LocalNodeState facts, ClusterSnapshot picture, long incarnation, long version) =>
         status.AddTo(facts.Report(incarnation, version, picture.Plan, picture.View, engine.Counters), facts.Settings, picture) with
         {
             Absent = picture.Absent.Entries.IsEmpty ? null : [.. picture.Absent.Entries.Values],
             Leader = picture.View.Leader?.ToString() ?? "",
             IntentDigest = picture.Intent.Digest,
-            Foreign = facts.Foreign(outside.Vacant),
-            Seats = spread.Seats is { IsEmpty: false } seats ? seats : null,
+            Foreign = facts.ExternalMasters(outside.VacantSeeds),
+            Seats = spread.Members is { IsEmpty: false } seats ? seats : null,
             Kept = [.. moves.Kept],
         };
 }

@@ -43,7 +43,7 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
     private static bool IsList<T>(ImmutableArray<T> items) => !items.IsDefault && items.All(item => item is not null);
 }
 
-/// <summary>What the planner needs to know of a VIP; see <see cref="VipSettings"/>.</summary>
+/// <summary>The part of <see cref="VipSettings"/> that the planner needs.</summary>
 /// <param name="Addresses">With prefix length.</param>
 public sealed record CatalogVip(
     string Name,
@@ -64,7 +64,7 @@ public sealed record CatalogVip(
 
     internal string KeyOf(string address) => $"{Name} {address}";
 
-    /// <summary>Settings that are good for planning only: they have no addresses and no interface.</summary>
+    /// <summary>Returns settings that are usable only for planning: they have no addresses and no interface.</summary>
     internal VipSettings ForPlanning() => new(
         Name, 0, [], "", default, default, Preempt, default, Home, Eligible, Weight, Requires, new GarpSettings(0, default, default))
     {
@@ -76,7 +76,7 @@ public sealed record CatalogVip(
 }
 
 /// <summary>One endpoint of a frontend.</summary>
-/// <param name="Backends">All that its clients can reach.</param>
+/// <param name="Backends">All backends that its clients can reach.</param>
 public sealed record CatalogListener(string Address, int Port, bool IsUdp, ImmutableArray<string> Backends)
 {
     internal string Key() => $"{(IsUdp ? "udp" : "tcp")} {Address} {Port}";

@@ -3,16 +3,16 @@ using HaActors.Actors.Messages;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>What would move if something happened to a node: the planner, run on a changed world. Pure.</summary>
+/// <summary>Predicts which VIPs would move after a change to a node, by running the planner on modified input. Pure.</summary>
 internal static class WhatIf
 {
-    // What ha.node.weight is unless somebody says otherwise; a node that is not there has not told its own.
-    private const int UsualWeight = 100;
+    // The default of ha.node.weight. An absent node has not reported its own.
+    private const int DefaultWeight = 100;
 
-    /// <param name="change">lose, drain, join; empty: nothing.</param>
-    public static AdminMessages.WhatIfTable Answer(string change, string node, PlannerInput input)
+    /// <param name="change">lose, drain, join, or empty for no change.</param>
+    public static AdminMessages.WhatIfTable Simulate(string change, string node, PlannerInput input)
     {
-        // Questions are about nodes that are there, not about those that an only member remembers.
+        // A query concerns present nodes, not the former members that a sole member remembers.
         if (input.IsAlone && change.Length > 0)
             input = input with { Nodes = [.. input.Nodes.Where(candidate => candidate.Reachable)], IsAlone = false };
 
@@ -27,20 +27,20 @@ internal static class WhatIf
             return new AdminMessages.WhatIfTable([], failure);
 
         var before = OwnersOf(input);
-        var fallen = change == "lose" ? Fall(input, node, before) : before;
+        var afterFailover = change == "lose" ? OwnersAfterFailover(input, node, before) : before;
         var changed = change switch
         {
             "lose" => input with { Nodes = input.Nodes.Remove(known!) },
             "drain" => input with { Nodes = input.Nodes.Replace(known!, known! with { Drained = true }) },
             "join" when known is not null => input with { Nodes = input.Nodes.Replace(known, known with { Drained = false, Stopping = false }) },
-            "join" => input with { Nodes = input.Nodes.Add(new PlannerNode(node, UsualWeight, false, true, [])) },
+            "join" => input with { Nodes = input.Nodes.Add(new PlannerNode(node, DefaultWeight, false, true, [])) },
             _ => input,
         };
-        var plan = PlacementPlanner.Make(changed with { Owners = fallen });
+        var plan = PlacementPlanner.Make(changed with { Owners = afterFailover });
         var rows = from vip in input.Vips
                    orderby vip.Name
                    let now = before.GetValueOrDefault(vip.Name, "")
-                   let wire = fallen.GetValueOrDefault(vip.Name, "")
+                   let wire = afterFailover.GetValueOrDefault(vip.Name, "")
                    let then = plan.Rankings.GetValueOrDefault(vip.Name)?.Nodes.FirstOrDefault() ?? ""
                    where now != then
                    select now != wire && wire == then
@@ -54,7 +54,7 @@ internal static class WhatIf
         .Where(pair => pair.Owner is not null)
         .ToImmutableDictionary(pair => pair.Name, pair => pair.Owner!);
 
-    private static ImmutableDictionary<string, string> Fall(PlannerInput input, string lost, ImmutableDictionary<string, string> owners)
+    private static ImmutableDictionary<string, string> OwnersAfterFailover(PlannerInput input, string lost, ImmutableDictionary<string, string> owners)
     {
         var present = input.Nodes.Where(node => node.Name != lost && node.Reachable).Select(node => node.Name).ToHashSet();
         return owners

@@ -8,8 +8,8 @@ using HaActors.Net.Status;
 namespace HaActors.Actors.Events;
 
 /// <summary>
-/// Warns of certificates of this node that end soon or have ended: at the start, after each reload, and then once a day. One per node, created by
-/// the guardian. What counts is the certificate in force: a renewed file that nobody has read yet does not silence it.
+/// Warns about this node's certificates that expire soon or have expired: at startup, after each reload, and then daily. One per node,
+/// created by the guardian. It checks the loaded certificates, so a renewed file does not stop the warning until it is loaded.
 /// </summary>
 public sealed class CertificateActor : ReceiveActor, IWithTimers
 {
@@ -21,10 +21,10 @@ public sealed class CertificateActor : ReceiveActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly TimeSpan _interval;
 
-    public CertificateActor(ImmutableArray<CertificateEnd> certificates, NodeProblems problems, TimeProvider time, TimeSpan interval)
+    public CertificateActor(ImmutableArray<CertificateExpiry> certificates, NodeProblems problems, TimeProvider time, TimeSpan interval)
     {
         _interval = interval;
-        Receive<Look>(_ =>
+        Receive<WarnOfExpiry>(_ =>
         {
             foreach (var certificate in certificates)
             {
@@ -32,35 +32,35 @@ public sealed class CertificateActor : ReceiveActor, IWithTimers
                     continue;
 
                 _log.Warning("{0}: {1}", certificate.Key, warning);
-                Context.Parent.Tell(new EventMessages.Warned(certificate.Subject, warning));
+                Context.Parent.Tell(new EventMessages.WarningRaised(certificate.Subject, warning));
             }
         });
         Receive<CheckExpiry>(_ => OnCheckExpiry(certificates, problems, time.GetUtcNow().UtcDateTime));
         Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(new AdminMessages.CertificateTable(
-            [.. certificates.Select(each => new AdminMessages.CertificateRow(each.Subject, each.Key, each.ChainFile, Words.Of(new DateTimeOffset(each.Time, TimeSpan.Zero))))])));
+            [.. certificates.Select(each => new AdminMessages.CertificateRow(each.Subject, each.Key, each.ChainFile, DisplayText.Of(new DateTimeOffset(each.Time, TimeSpan.Zero))))])));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, CertificateEnd? clusterCertificate, NodeProblems problems, TimeProvider time, NodeTimings timings)
+    public static Props Props(ServiceSettings settings, CertificateExpiry? clusterCertificate, NodeProblems problems, TimeProvider time, NodeTimings timings)
     {
-        var certificates = CertificateEnd.Of(settings).Append<CertificateEnd?>(clusterCertificate).OfType<CertificateEnd>().ToImmutableArray();
+        var certificates = CertificateExpiry.Of(settings).Append<CertificateExpiry?>(clusterCertificate).OfType<CertificateExpiry>().ToImmutableArray();
         return Akka.Actor.Props.Create(() => new CertificateActor(certificates, problems, time, timings.CertificateInterval));
     }
 
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer(nameof(Look), Look.Instance, TimeSpan.Zero, _interval);
+        Timers.StartPeriodicTimer(nameof(WarnOfExpiry), WarnOfExpiry.Instance, TimeSpan.Zero, _interval);
         Self.Tell(new CheckExpiry());
     }
 
-    private void OnCheckExpiry(ImmutableArray<CertificateEnd> certificates, NodeProblems problems, DateTime now)
+    private void OnCheckExpiry(ImmutableArray<CertificateExpiry> certificates, NodeProblems problems, DateTime now)
     {
         var expired = certificates.Where(certificate => certificate.Time <= now).ToList();
         problems.Clear(ProblemKind, file => !expired.Exists(certificate => certificate.ChainFile == file));
         foreach (var certificate in expired)
         {
-            var text = $"the certificate {certificate.ChainFile} expired at {Words.Of(new DateTimeOffset(certificate.Time, TimeSpan.Zero))}; {certificate.Renewal}";
+            var text = $"the certificate {certificate.ChainFile} expired at {DisplayText.Of(new DateTimeOffset(certificate.Time, TimeSpan.Zero))}; {certificate.Renewal}";
             problems.Raise(ProblemKind, certificate.ChainFile, text, ProblemSeverity.Bad);
         }
 
@@ -73,8 +73,8 @@ public sealed class CertificateActor : ReceiveActor, IWithTimers
 
     private sealed record CheckExpiry : INodeMessage;
 
-    private sealed class Look : INodeMessage
+    private sealed class WarnOfExpiry : INodeMessage
     {
-        public static readonly Look Instance = new();
+        public static readonly WarnOfExpiry Instance = new();
     }
 }

@@ -14,17 +14,19 @@ internal sealed class EventBuffer(int capacity)
     /// <summary>Number of the event that arrived last, from 1; 0 if there is none.</summary>
     public long Last { get; private set; }
 
-    /// <param name="nowUnixMs">A later event ages from now, so that a peer's wrong clock cannot fill the buffer for good.</param>
-    public void Add(EventMessages.NodeEvent happened, long nowUnixMs)
+    /// <param name="nowUnixMs">
+    /// An event from the future ages from this time, so a peer's wrong clock cannot fill the buffer permanently.
+    /// </param>
+    public void Add(EventMessages.NodeEvent nodeEvent, long nowUnixMs)
     {
-        var key = new Key(happened.Node, happened.Incarnation, happened.Sequence);
+        var key = new Key(nodeEvent.Node, nodeEvent.Incarnation, nodeEvent.Sequence);
         if (_events.ContainsKey(key))
             return;
 
-        _events[key] = (++Last, happened);
-        if (!_byKindAndAge.TryGetValue(happened.Kind, out var byAge))
-            byAge = _byKindAndAge[happened.Kind] = new();
-        byAge.Enqueue(key, (Math.Min(happened.UnixMs, nowUnixMs), happened.Sequence));
+        _events[key] = (++Last, nodeEvent);
+        if (!_byKindAndAge.TryGetValue(nodeEvent.Kind, out var byAge))
+            byAge = _byKindAndAge[nodeEvent.Kind] = new();
+        byAge.Enqueue(key, (Math.Min(nodeEvent.UnixMs, nowUnixMs), nodeEvent.Sequence));
         if (_events.Count <= capacity)
             return;
 
@@ -36,12 +38,12 @@ internal sealed class EventBuffer(int capacity)
 
     /// <summary>The newest matching events, oldest first by the clocks of their nodes.</summary>
     /// <param name="after">Only events with a higher number.</param>
-    public IEnumerable<EventMessages.NodeEvent> Newest(int count, long after, Func<EventMessages.NodeEvent, bool> fits) => _events.Values
-        .Where(entry => entry.Number > after && fits(entry.Event))
+    public IEnumerable<EventMessages.NodeEvent> Newest(int count, long after, Func<EventMessages.NodeEvent, bool> predicate) => _events.Values
+        .Where(entry => entry.Number > after && predicate(entry.Event))
         .Select(entry => entry.Event)
-        .OrderBy(happened => happened.UnixMs)
-        .ThenBy(happened => happened.Node, StringComparer.Ordinal)
-        .ThenBy(happened => happened.Sequence)
+        .OrderBy(nodeEvent => nodeEvent.UnixMs)
+        .ThenBy(nodeEvent => nodeEvent.Node, StringComparer.Ordinal)
+        .ThenBy(nodeEvent => nodeEvent.Sequence)
         .TakeLast(count);
 
     private readonly record struct Key(string Node, long Incarnation, long Sequence);

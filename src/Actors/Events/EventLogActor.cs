@@ -8,63 +8,63 @@ using HaActors.Net.Tracking;
 namespace HaActors.Actors.Events;
 
 /// <summary>
-/// Remembers what happened: on this node from what the guardian feeds it, on the others from what their event logs tell. Created
-/// by the guardian, one per node; its peers are the actors of the same path on the other members. Nothing else depends on it.
+/// Keeps the event history: local events from the guardian, and remote events from the peers' event logs. One per node, created by the
+/// guardian. Its peers are the actors with the same path on the other members. Nothing else depends on it.
 /// </summary>
 public sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEvent>
 {
-    private const int LongestText = 300;
+    private const int MaxTextLength = 300;
 
     private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
 
     private readonly EventRateLimiter _limiter = new();
     private readonly string _node;
     private readonly TimeProvider _time;
-    private readonly SystemNews _news;
-    private Action<SystemNews.Loss>? _listener;
+    private readonly KernelDriftEvents _driftEvents;
+    private Action<KernelDriftEvents.Loss>? _listener;
     private readonly long _incarnation;
     private readonly EventBuffer _buffer;
     private readonly Dictionary<string, VipMessages.VipStateChanged> _vips = [];
     private readonly Dictionary<string, HealthMessages.BackendChanged> _backends = [];
     private readonly Dictionary<string, TrackState> _tracks = [];
-    private ClusterPicture? _picture;
+    private ClusterSnapshot? _snapshot;
     private Plan _plan = Plan.None;
     private long _sequence;
 
-    public EventLogActor(ReplicationContext context, SystemNews news)
+    public EventLogActor(ReplicationContext context, KernelDriftEvents driftEvents)
         : base("events", context)
     {
-        (_news, _buffer) = (news, new EventBuffer(context.Settings.MaxEvents));
-        // The clock of the process: a log that starts anew within an incarnation must not repeat numbers.
+        (_driftEvents, _buffer) = (driftEvents, new EventBuffer(context.Settings.MaxEvents));
+        // Starts from the process clock, so that a log restarted within an incarnation does not reuse sequence numbers.
         (_node, _time, _sequence) = (context.Node, context.Time, context.Time.GetTimestamp());
         _incarnation = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress.Uid;
 
-        Receive<VipMessages.VipStateChanged>(VipChanged);
-        Receive<VipMessages.VipRemarked>(said => Happened([new EventRules.Change("vip", said.Vip, said.Text)]));
-        Receive<HealthMessages.BackendChanged>(BackendChanged);
-        Receive<TrackMessages.TrackChanged>(TrackChanged);
-        Receive<EventMessages.NotifyFailed>(failed => Happened([new EventRules.Change("notify", failed.Subject, failed.Text)]));
-        Receive<EventMessages.Warned>(warned => Happened([new EventRules.Change("warning", warned.Subject, warned.Text)]));
-        Receive<EventMessages.TakenAway>(taken => Happened([new EventRules.Change("system", taken.Subject, taken.Text)]));
-        Receive<EventMessages.Ordered>(ordered => Happened([new EventRules.Change("order", ordered.Subject, ordered.Text)]));
-        Receive<TrafficMessages.FrontendRemarked>(said => Happened([new EventRules.Change("frontend", said.Frontend, said.Text)]));
-        Receive<ReleaseHeld>(_ => Happened([]));
-        Receive<GossipMessages.PlanMade>(made => PlanMade(made.Plan));
-        Receive<EventMessages.GetEvents>(Answer);
+        Receive<VipMessages.VipStateChanged>(OnVipChanged);
+        Receive<VipMessages.VipWarning>(warning => Record([new ChangeEvents.Change("vip", warning.Vip, warning.Text)]));
+        Receive<HealthMessages.BackendChanged>(OnBackendChanged);
+        Receive<TrackMessages.TrackChanged>(OnTrackChanged);
+        Receive<EventMessages.NotifyFailed>(failed => Record([new ChangeEvents.Change("notify", failed.Subject, failed.Text)]));
+        Receive<EventMessages.WarningRaised>(warned => Record([new ChangeEvents.Change("warning", warned.Subject, warned.Text)]));
+        Receive<EventMessages.KernelStateRemoved>(taken => Record([new ChangeEvents.Change("system", taken.Subject, taken.Text)]));
+        Receive<EventMessages.CommandExecuted>(ordered => Record([new ChangeEvents.Change("order", ordered.Subject, ordered.Text)]));
+        Receive<TrafficMessages.FrontendWarning>(warning => Record([new ChangeEvents.Change("frontend", warning.Frontend, warning.Text)]));
+        Receive<ReleaseHeld>(_ => Record([]));
+        Receive<GossipMessages.PlanMade>(made => OnPlanMade(made.Plan));
+        Receive<EventMessages.GetEvents>(OnGetEvents);
     }
 
-    /// <param name="news">Null: nobody tells any.</param>
-    public static Props Props(ReplicationContext context, SystemNews? news = null) =>
-        Akka.Actor.Props.Create(() => new EventLogActor(context, news ?? new SystemNews()));
+    /// <param name="driftEvents">Null if there is no source of kernel drift events.</param>
+    public static Props Props(ReplicationContext context, KernelDriftEvents? driftEvents = null) =>
+        Akka.Actor.Props.Create(() => new EventLogActor(context, driftEvents ?? new KernelDriftEvents()));
 
     protected override void PreStart()
     {
         var self = Self;
-        _listener = loss => self.Tell(new EventMessages.TakenAway(loss.What, loss.Text));
-        _news.Lost += _listener;
+        _listener = loss => self.Tell(new EventMessages.KernelStateRemoved(loss.Description, loss.Text));
+        _driftEvents.Lost += _listener;
     }
 
-    protected override void PostStop() => _news.Lost -= _listener;
+    protected override void PostStop() => _driftEvents.Lost -= _listener;
 
     protected override IEnumerable<EventMessages.NodeEvent> ReadAll() => [.. _buffer.Newest(int.MaxValue, 0, _ => true)];
 
@@ -74,58 +74,58 @@ public sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEvent
     protected override void Merge(IReadOnlyList<EventMessages.NodeEvent> entries)
     {
         var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        foreach (var happened in entries)
-            _buffer.Add(happened, now);
+        foreach (var nodeEvent in entries)
+            _buffer.Add(nodeEvent, now);
     }
 
-    protected override void OnPicture(ClusterPicture picture)
+    protected override void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // After a reload the cluster's state is read anew, and until then a picture has no members.
-        if (_picture is not null && picture.View.Nodes.IsEmpty)
+        // After a reload, snapshots have no members until the cluster state has been read again.
+        if (_snapshot is not null && snapshot.View.Nodes.IsEmpty)
             return;
 
-        if (_picture is { } before && picture.View.IsLeader)
-            Happened(EventRules.Of(before.View, picture.View));
+        if (_snapshot is { } before && snapshot.View.IsLeader)
+            Record(ChangeEvents.Of(before.View, snapshot.View));
 
-        // A plan made here comes before the picture that has it.
-        (_picture, _plan) = (picture, picture.Plan.Supersedes(_plan) ? picture.Plan : _plan);
+        // A plan made here arrives before the snapshot that contains it.
+        (_snapshot, _plan) = (snapshot, snapshot.Plan.Supersedes(_plan) ? snapshot.Plan : _plan);
     }
 
-    private void VipChanged(VipMessages.VipStateChanged changed)
+    private void OnVipChanged(VipMessages.VipStateChanged changed)
     {
-        if (EventRules.Of(_vips.GetValueOrDefault(changed.Vip), changed) is { } change)
-            Happened([change]);
+        if (ChangeEvents.Of(_vips.GetValueOrDefault(changed.Vip), changed) is { } change)
+            Record([change]);
 
         _vips[changed.Vip] = changed;
     }
 
-    private void BackendChanged(HealthMessages.BackendChanged changed)
+    private void OnBackendChanged(HealthMessages.BackendChanged changed)
     {
-        Happened(EventRules.Of(_backends.GetValueOrDefault(changed.Backend), changed));
+        Record(ChangeEvents.Of(_backends.GetValueOrDefault(changed.Backend), changed));
         _backends[changed.Backend] = changed;
     }
 
-    private void TrackChanged(TrackMessages.TrackChanged changed)
+    private void OnTrackChanged(TrackMessages.TrackChanged changed)
     {
-        if (EventRules.Of(_tracks.GetValueOrDefault(changed.State.Name), changed.State) is { } change)
-            Happened([change]);
+        if (ChangeEvents.Of(_tracks.GetValueOrDefault(changed.State.Name), changed.State) is { } change)
+            Record([change]);
 
         _tracks[changed.State.Name] = changed.State;
     }
 
-    private void PlanMade(Plan plan)
+    private void OnPlanMade(Plan plan)
     {
-        Happened(EventRules.Of(_plan, plan));
+        Record(ChangeEvents.Of(_plan, plan));
         _plan = plan;
     }
 
-    private void Happened(IEnumerable<EventRules.Change> changes)
+    private void Record(IEnumerable<ChangeEvents.Change> changes)
     {
         var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
         var events = new List<EventMessages.NodeEvent>();
         foreach (var change in _limiter.Filter(changes, _time.GetElapsedTime(0)))
         {
-            var text = change.Text.Length > LongestText ? change.Text[..LongestText] : change.Text;
+            var text = change.Text.Length > MaxTextLength ? change.Text[..MaxTextLength] : change.Text;
             events.Add(new EventMessages.NodeEvent(_node, _incarnation, ++_sequence, now, change.Kind, change.Subject, text, change.GapMs));
         }
 
@@ -135,23 +135,23 @@ public sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEvent
             Timers.StartSingleTimer(nameof(ReleaseHeld), ReleaseHeld.Instance, ReleaseInterval);
     }
 
-    private void Answer(EventMessages.GetEvents query) => Sender.Tell(new EventMessages.EventTable(
+    private void OnGetEvents(EventMessages.GetEvents query) => Sender.Tell(new EventMessages.EventTable(
         [
-            .. _buffer.Newest(query.Last, query.After, happened => IsAbout(happened, query.Subject))
-                .Select(happened => new EventMessages.EventRow(
-                    Words.Of(DateTimeOffset.FromUnixTimeMilliseconds(happened.UnixMs)),
-                    happened.Node,
-                    happened.Kind,
-                    happened.Subject,
-                    happened.Text,
-                    happened.GapMs >= 0 ? happened.GapMs : null)),
+            .. _buffer.Newest(query.Last, query.After, nodeEvent => IsAbout(nodeEvent, query.Subject))
+                .Select(nodeEvent => new EventMessages.EventRow(
+                    DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(nodeEvent.UnixMs)),
+                    nodeEvent.Node,
+                    nodeEvent.Kind,
+                    nodeEvent.Subject,
+                    nodeEvent.Text,
+                    nodeEvent.GapMs >= 0 ? nodeEvent.GapMs : null)),
         ],
         _buffer.Last));
 
-    /// <param name="subject">Empty: anything. An order for a whole backend is about each of its servers.</param>
-    private static bool IsAbout(EventMessages.NodeEvent happened, string subject) =>
-        subject.Length == 0 || happened.Subject == subject || happened.Node == subject
-        || (happened.Kind == "order" && subject.StartsWith($"{happened.Subject}/", StringComparison.Ordinal));
+    /// <param name="subject">Empty matches every event. A command for a whole backend matches each of its servers.</param>
+    private static bool IsAbout(EventMessages.NodeEvent nodeEvent, string subject) =>
+        subject.Length == 0 || nodeEvent.Subject == subject || nodeEvent.Node == subject
+        || (nodeEvent.Kind == "order" && subject.StartsWith($"{nodeEvent.Subject}/", StringComparison.Ordinal));
 
     private sealed class ReleaseHeld : INodeMessage
     {

@@ -28,15 +28,15 @@ internal sealed class EventRateLimiter
     public bool IsHolding => _holding.Count > 0;
 
     /// <summary>Returns the events to record now: the summaries that are due, and the new events that are within their limits.</summary>
-    public List<EventRules.Change> Filter(IEnumerable<EventRules.Change> changes, TimeSpan now)
+    public List<ChangeEvents.Change> Filter(IEnumerable<ChangeEvents.Change> changes, TimeSpan now)
     {
-        List<EventRules.Change> passed = [.. _holding.Where(bucket => bucket.Due <= now).ToArray().Select(bucket => Release(bucket, now))];
+        List<ChangeEvents.Change> passed = [.. _holding.Where(bucket => bucket.Due <= now).ToArray().Select(bucket => Release(bucket, now))];
         foreach (var change in changes)
             Add(change, BucketOf(change, now), now, passed);
         return passed;
     }
 
-    private void Add(EventRules.Change change, Bucket bucket, TimeSpan now, List<EventRules.Change> passed)
+    private void Add(ChangeEvents.Change change, Bucket bucket, TimeSpan now, List<ChangeEvents.Change> passed)
     {
         var isNewText = bucket.Texts.Count < MaxTexts && bucket.Texts.Add(string.Concat(change.Text.Where(c => !char.IsAsciiDigit(c))));
         if (isNewText || (bucket.Held == 0 && bucket.FullAt - now <= (Burst - 1) * RefillInterval))
@@ -54,7 +54,7 @@ internal sealed class EventRateLimiter
         bucket.Latest = change;
     }
 
-    private EventRules.Change Release(Bucket bucket, TimeSpan now)
+    private ChangeEvents.Change Release(Bucket bucket, TimeSpan now)
     {
         var count = bucket.Held == 1 ? "" : $"latest of {bucket.Held} repeats: ";
         _holding.Remove(bucket);
@@ -64,7 +64,7 @@ internal sealed class EventRateLimiter
         return bucket.Latest with { Text = count + bucket.Latest.Text };
     }
 
-    private Bucket BucketOf(EventRules.Change change, TimeSpan now)
+    private Bucket BucketOf(ChangeEvents.Change change, TimeSpan now)
     {
         if (now >= _nextCleanup)
         {
@@ -80,7 +80,7 @@ internal sealed class EventRateLimiter
         return _buckets.TryGetValue(key, out var bucket) ? bucket : _buckets[key] = new Bucket();
     }
 
-    private static bool IsNumbered(EventRules.Change change) =>
+    private static bool IsNumbered(ChangeEvents.Change change) =>
         change.Kind == "plan" ? change.Subject.All(char.IsAsciiDigit) : change.Subject.StartsWith("session ", StringComparison.Ordinal);
 
     private sealed class Bucket
@@ -93,7 +93,7 @@ internal sealed class EventRateLimiter
 
         public int Held { get; set; }
 
-        public EventRules.Change Latest { get; set; }
+        public ChangeEvents.Change Latest { get; set; }
 
         public TimeSpan Due { get; set; }
 

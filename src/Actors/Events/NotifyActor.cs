@@ -7,7 +7,7 @@ using HaActors.Net.Status;
 namespace HaActors.Actors.Events;
 
 /// <summary>
-/// Logs how the programs that are told of changes end, and tells failures upwards. One per node, created by the guardian; stopping it leaves the
+/// Logs the outcome of notify programs and reports failures to its parent. One per node, created by the guardian. Stopping it leaves the
 /// programs running.
 /// </summary>
 public sealed class NotifyActor : ReceiveActor
@@ -24,7 +24,7 @@ public sealed class NotifyActor : ReceiveActor
     public NotifyActor(NotifyQueues queues, NodeProblems problems)
     {
         (_queues, _problems) = (queues, problems);
-        Receive<Ended>(ended => RunEnded(ended.Outcome));
+        Receive<ProgramExited>(ended => OnProgramExited(ended.Outcome));
     }
 
     public static Props Props(NotifyQueues queues, NodeProblems problems) => Akka.Actor.Props.Create(() => new NotifyActor(queues, problems));
@@ -32,12 +32,12 @@ public sealed class NotifyActor : ReceiveActor
     protected override void PreStart()
     {
         var self = Self;
-        _queues.Observer = outcome => self.Tell(new Ended(outcome));
+        _queues.Observer = outcome => self.Tell(new ProgramExited(outcome));
     }
 
     protected override void PostStop() => _queues.Observer = null;
 
-    private void RunEnded(NotifyOutcome outcome)
+    private void OnProgramExited(NotifyOutcome outcome)
     {
         var (subject, key, end) = outcome;
         // The program of the next state supersedes a failed one. The general program runs in addition, so it must not hide that failure.
@@ -49,10 +49,10 @@ public sealed class NotifyActor : ReceiveActor
             return;
         }
 
-        _log.Warning("{0}: {1} failed: {2}", subject, key, Words.Of(end));
-        _problems.Raise(ProblemKind, program, $"the program {key} of {subject} failed: {Words.Of(end)}", lifetime: ProblemLifetime);
-        Context.Parent.Tell(new EventMessages.NotifyFailed(subject, $"{key} failed: {Words.Of(end)}"));
+        _log.Warning("{0}: {1} failed: {2}", subject, key, DisplayText.Of(end));
+        _problems.Raise(ProblemKind, program, $"the program {key} of {subject} failed: {DisplayText.Of(end)}", lifetime: ProblemLifetime);
+        Context.Parent.Tell(new EventMessages.NotifyFailed(subject, $"{key} failed: {DisplayText.Of(end)}"));
     }
 
-    private sealed record Ended(NotifyOutcome Outcome) : INodeMessage;
+    private sealed record ProgramExited(NotifyOutcome Outcome) : INodeMessage;
 }

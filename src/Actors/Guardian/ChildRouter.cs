@@ -6,7 +6,7 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Guardian;
 
 /// <summary>Starts the guardian's children and delivers each message to its subscribers. Runs in the guardian's context.</summary>
-internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> specs, SettingsInForce settings)
+internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> specs, ActiveSettings settings)
 {
     private readonly Child[] _children = [.. specs.Select(spec => new Child(spec))];
     private readonly Dictionary<Type, (Child Child, ChildSpec.Subscription? Subscription)[]> _routes = [];

@@ -46,7 +46,7 @@ internal sealed class ChildSpec(string name, Lifetime lifetime, Func<ServiceSett
         Add(new Subscription(typeof(T), KeepsSender: false, convert is null ? null : message => convert((T)message)));
 
     /// <summary>Subscribes to requests, which keep their sender. A request type must have only one such child.</summary>
-    public ChildSpec Answers<T>() => Add(new Subscription(typeof(T), KeepsSender: true, null));
+    public ChildSpec Handles<T>() => Add(new Subscription(typeof(T), KeepsSender: true, null));
 
     /// <summary>A fault restarts all children, because others hold state that only this child can correct. By default it restarts alone.</summary>
     public ChildSpec Critical()

@@ -10,7 +10,7 @@ namespace HaActors.Actors.Guardian;
 /// activates the new settings, starts those children again and replies when every listener has been tried. The redundancy engine and the
 /// data plane keep serving throughout.
 /// </summary>
-internal sealed class ReloadCoordinator(ChildRouter children, SettingsInForce settings, RevisionSwitch revisions)
+internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings settings, RevisionSwitch revisions)
 {
     private readonly List<IActorRef> _startRequesters = [];
     private GuardianMessages.StartResult? _startResult;
@@ -42,8 +42,8 @@ internal sealed class ReloadCoordinator(ChildRouter children, SettingsInForce se
         _awaited = [.. _stopping];
         if (_changedBackends is not null)
         {
-            _awaited.UnionWith(children.SubscribersOf<ReloadMessages.EndBackends>());
-            children.Route(new ReloadMessages.EndBackends(_changedBackends));
+            _awaited.UnionWith(children.SubscribersOf<ReloadMessages.StopBackends>());
+            children.Route(new ReloadMessages.StopBackends(_changedBackends));
         }
 
         if (_awaited.Count == 0)

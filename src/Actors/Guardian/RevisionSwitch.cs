@@ -5,7 +5,7 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Guardian;
 
 /// <summary>Adapts the services that outlive the actors to a new revision of the settings.</summary>
-internal sealed class RevisionSwitch(NodeServices services, SettingsInForce settings, ILoggingAdapter log)
+internal sealed class RevisionSwitch(NodeServices services, ActiveSettings settings, ILoggingAdapter log)
 {
     /// <summary>Makes the pending settings current, if there are any. Runs after the old actors have stopped.</summary>
     /// <param name="changedBackends">The only backends that differ; null if anything may differ.</param>
@@ -22,11 +22,11 @@ internal sealed class RevisionSwitch(NodeServices services, SettingsInForce sett
         foreach (var vip in previous.Vips.ExceptBy(next.Vips.Select(vip => vip.Name), vip => vip.Name))
         {
             services.Redundancy.Close(vip.Name, Cause);
-            services.VipPrograms.TellEnd(services.Notify, previous.Node.Name, vip, Cause);
+            services.VipPrograms.NotifyStopped(services.Notify, previous.Node.Name, vip, Cause);
         }
 
-        services.Tracks.Use(next.Tracks);
-        services.Verdicts.Keep(next, changedBackends);
+        services.Tracks.Reconfigure(next.Tracks);
+        services.HealthStates.Prune(next, changedBackends);
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Guardian;
 internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly SettingsInForce _settings;
+    private readonly ActiveSettings _settings;
     private readonly NodeTimings _timings;
     private IActorRef? _requester;
     private TimeSpan _drainTimeout;
@@ -20,7 +20,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     private long? _sessionsKilled;
     private bool _keptConnectionsEnded;
 
-    public ShutdownActor(SettingsInForce settings, NodeTimings timings)
+    public ShutdownActor(ActiveSettings settings, NodeTimings timings)
     {
         (_settings, _timings) = (settings, timings);
 
@@ -29,12 +29,12 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
         Receive<ReleaseTimedOut>(_ => OnReleased(0));
         Receive<CloseListeners>(_ => Drain());
         Receive<TrafficMessages.SessionsDrained>(drained => OnDrained(drained.Killed, _keptConnectionsEnded));
-        Receive<HandoverMessages.KeptConnectionsEnded>(_ => OnDrained(_sessionsKilled, keptConnectionsEnded: true));
+        Receive<HandoverMessages.KeptConnectionsDrained>(_ => OnDrained(_sessionsKilled, keptConnectionsEnded: true));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(SettingsInForce settings, NodeTimings timings) =>
+    public static Props Props(ActiveSettings settings, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new ShutdownActor(settings, timings));
 
     private void ReleaseVips(GuardianMessages.StopGracefully stop)
@@ -44,7 +44,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 
         _log.Info("Stopping: releasing addresses, then draining for at most {0}", stop.DrainLimit);
         (_requester, _drainTimeout) = (Sender, stop.DrainLimit);
-        Context.Parent.Tell(GossipMessages.NodeStops.Instance);
+        Context.Parent.Tell(GossipMessages.NodeStopping.Instance);
         Context.Parent.Tell(new VipMessages.ReleaseVips("shutdown"));
         Timers.StartSingleTimer(nameof(ReleaseTimedOut), ReleaseTimedOut.Instance, _timings.ReleaseTimeout);
     }
@@ -66,7 +66,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     {
         Context.Parent.Tell(TrafficMessages.StopAccepting.Instance);
         Context.Parent.Tell(new TrafficMessages.DrainSessions(_drainTimeout));
-        Context.Parent.Tell(new HandoverMessages.EndKeptConnections(_drainTimeout));
+        Context.Parent.Tell(new HandoverMessages.DrainKeptConnections(_drainTimeout));
     }
 
     private void OnDrained(long? sessionsKilled, bool keptConnectionsEnded)

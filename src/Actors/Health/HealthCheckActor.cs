@@ -9,15 +9,15 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// Owns the <see cref="ServerCheck"/> of each checked server of one backend. Created by the health supervisor, one per backend: an actor for each of
-/// thousands of servers would hold a node's start up. Stopping it ends the checks.
+/// Owns the <see cref="ServerCheck"/> of each checked server of one backend. Created by the health supervisor, one per backend, because an
+/// actor for each of thousands of servers would slow startup. Stopping it stops the checks.
 /// </summary>
 public sealed class HealthCheckActor : ReceiveActor
 {
     private readonly Dictionary<string, ServerCheck> _checks = [];
     private readonly ServerCheck _first;
 
-    public HealthCheckActor(BackendSettings backend, ImmutableArray<Checked> servers, HealthServices services, bool takesSample)
+    public HealthCheckActor(BackendSettings backend, ImmutableArray<CheckedServer> servers, HealthServices services, bool takesSample)
     {
         var log = Context.GetLogger();
         foreach (var (server, start) in servers)
@@ -25,27 +25,27 @@ public sealed class HealthCheckActor : ReceiveActor
         _first = _checks[servers[0].Server.Name];
         _first.IsSample = takesSample;
 
-        Receive<ServerCheck.Told>(Reported);
-        Receive<CheckAll>(_ => BeginAll());
-        Receive<DutyChanged>(changed => _checks.GetValueOrDefault(changed.Server)?.SetDuty(changed.Duty));
-        Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Server)?.Suspect(errors));
+        Receive<ServerCheck.ProbeReport>(OnReport);
+        Receive<CheckAll>(_ => StartAll());
+        Receive<AssignmentChanged>(changed => _checks.GetValueOrDefault(changed.Server)?.SetAssignment(changed.Assignment));
+        Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Server)?.OnTrafficErrors(errors));
     }
 
     /// <param name="servers">At least one.</param>
-    /// <param name="takesSample">Only the first server is probed, until a probe fails or <see cref="CheckAll"/> comes.</param>
-    public static Props Props(BackendSettings backend, ImmutableArray<Checked> servers, HealthServices services, bool takesSample = false) =>
+    /// <param name="takesSample">True to probe only the first server until a probe fails or <see cref="CheckAll"/> arrives.</param>
+    public static Props Props(BackendSettings backend, ImmutableArray<CheckedServer> servers, HealthServices services, bool takesSample = false) =>
         Akka.Actor.Props.Create(() => new HealthCheckActor(backend, servers, services, takesSample));
 
     protected override void PreStart()
     {
         if (_first.IsSample)
-            _first.Begin();
+            _first.Start();
         else
-            BeginAll();
+            StartAll();
     }
 
-    // CheckAll comes only once.
-    protected override void PostRestart(Exception reason) => BeginAll();
+    // CheckAll is sent only once.
+    protected override void PostRestart(Exception reason) => StartAll();
 
     protected override void PostStop()
     {
@@ -53,27 +53,27 @@ public sealed class HealthCheckActor : ReceiveActor
             check.Dispose();
     }
 
-    private void Reported(ServerCheck.Told told)
+    private void OnReport(ServerCheck.ProbeReport message)
     {
-        // Whether this node can serve the backend at all, the plan has to know.
-        if (_first.IsSample && told.Report.State != HealthState.Up)
-            BeginAll();
-        _checks[told.Server].Reported(told);
+        // The planner needs to know whether this node can serve the backend at all.
+        if (_first.IsSample && message.Report.State != HealthState.Up)
+            StartAll();
+        _checks[message.Server].OnReport(message);
     }
 
-    private void BeginAll()
+    private void StartAll()
     {
         _first.IsSample = false;
-        foreach (var check in _checks.Values.Where(check => !check.HasBegun))
-            check.Begin();
+        foreach (var check in _checks.Values.Where(check => !check.HasStarted))
+            check.Start();
     }
 
-    /// <summary>A server that has a check, and when its probes begin.</summary>
-    public sealed record Checked(ServerSettings Server, CheckStart Start);
+    /// <summary>A checked server and the start time of its probes.</summary>
+    public sealed record CheckedServer(ServerSettings Server, CheckStart Start);
 
-    internal sealed record DutyChanged(string Server, CheckDuty Duty) : INodeMessage;
+    internal sealed record AssignmentChanged(string Server, ProbeAssignment Assignment) : INodeMessage;
 
-    /// <summary>Checks that wait behind a sample begin.</summary>
+    /// <summary>Starts the checks that were deferred in favour of a sample.</summary>
     internal sealed class CheckAll : INodeMessage
     {
         public static readonly CheckAll Instance = new();

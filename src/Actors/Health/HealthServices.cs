@@ -4,4 +4,4 @@ using HaActors.Net.Health.Schedule;
 namespace HaActors.Actors.Health;
 
 /// <summary>What the actors that run health checks and agents depend on.</summary>
-public sealed record HealthServices(IProbeFactory Probes, ICheckScheduler Checks, VerdictMemory Verdicts, TimeProvider Time);
+public sealed record HealthServices(IProbeFactory Probes, ICheckScheduler Checks, HealthStateStore HealthStates, TimeProvider Time);

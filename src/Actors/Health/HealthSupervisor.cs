@@ -9,21 +9,21 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// Owns a health-check actor per checked backend and an actor per agent, says who is on duty, and passes the verdict on a server on to
-/// those that track it. One per node, created by the guardian.
+/// Owns a health check actor per checked backend and an actor per agent. Distributes the probe assignments, and forwards a server's check
+/// result to the servers that track it. One per node, created by the guardian.
 /// </summary>
 public sealed class HealthSupervisor : ReceiveActor, IWithTimers
 {
-    // First probes are spread over this much, because until then nothing is known of the servers; the second ones over a whole
-    // interval.
-    private static readonly TimeSpan ShortestSpread = TimeSpan.FromMilliseconds(200);
+    // First probes are spread over this short period, because the servers' state is unknown until then. Second probes are spread over a
+    // whole interval.
+    private static readonly TimeSpan MinSpread = TimeSpan.FromMilliseconds(200);
 
-    // What a probe costs, generously: so many first ones must not wait for each other.
+    // A generous estimate of the cost of a probe, so that many first probes do not queue up.
     private static readonly TimeSpan SpreadPerCheck = TimeSpan.FromMicroseconds(100);
 
     private readonly HealthServices _services;
     private readonly NodeTimings _timings;
-    private readonly DutyRoster _roster;
+    private readonly ProbeAssignmentTracker _assignments;
     private readonly Dictionary<string, IActorRef> _checks = [];        // by backend
     private readonly BackendChildren _children = new(Context);
     private readonly ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
@@ -31,21 +31,21 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
     public HealthSupervisor(ServiceSettings settings, HealthServices services, NodeTimings timings)
     {
-        (_settings, _services, _timings, _roster) = (settings, services, timings, new DutyRoster(settings));
+        (_settings, _services, _timings, _assignments) = (settings, services, timings, new ProbeAssignmentTracker(settings));
         _trackers = (from backend in settings.Backends
                      from server in backend.Servers
                      where !server.Health.Track.IsEmpty
                      select (Tracked: server.Health.Track[^1], Tracker: (backend.Name, server)))
             .ToLookup(pair => pair.Tracked, pair => pair.Tracker);
 
-        Receive<HealthMessages.ServerChecked>(Checked);
-        Receive<HealthMessages.AgentSaid>(said => Context.Parent.Tell(said));
+        Receive<HealthMessages.ServerChecked>(OnServerChecked);
+        Receive<HealthMessages.AgentStateChanged>(changed => Context.Parent.Tell(changed));
         Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Backend)?.Tell(errors));
-        Receive<ClusterPicture>(SetDuties);
-        Receive<ReloadMessages.EndBackends>(End);
-        Receive<ReloadMessages.BackendsReplaced>(Replace);
+        Receive<ClusterSnapshot>(UpdateAssignments);
+        Receive<ReloadMessages.StopBackends>(OnStopBackends);
+        Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
         Receive<HealthCheckActor.CheckAll>(_ => CheckAll());
-        Receive<Terminated>(_children.Ended);
+        Receive<Terminated>(_children.OnTerminated);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -55,71 +55,71 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();
 
-    protected override void PreStart() => Begin(_settings.Backends, isStart: _services.Verdicts.IsEmpty);
+    protected override void PreStart() => StartChecks(_settings.Backends, isStart: _services.HealthStates.IsEmpty);
 
-    private void Begin(IEnumerable<BackendSettings> backends, bool isStart = false)
+    private void StartChecks(IEnumerable<BackendSettings> backends, bool isStart = false)
     {
         var all = (from backend in backends
                    from server in backend.Servers
                    let check = backend.CheckOf(server)
                    where check is not null
                    select new { backend, server, check }).ToList();
-        var takesSamples = isStart && !_settings.Vips.IsEmpty && FirstVerdicts.ComeAfterAddresses(all.Count);
+        var takesSamples = isStart && !_settings.Vips.IsEmpty && InitialCheckPolicy.ShouldDeferChecks(all.Count);
         if (takesSamples)
-            Timers.StartSingleTimer(nameof(CheckAll), HealthCheckActor.CheckAll.Instance, _timings.SamplesLimit);
+            Timers.StartSingleTimer(nameof(CheckAll), HealthCheckActor.CheckAll.Instance, _timings.DeferredChecksTimeout);
 
         var first = 0;
         foreach (var servers in all.GroupBy(each => each.backend.Name))
         {
-            var starts = servers.Select((each, i) => new HealthCheckActor.Checked(each.server, StartOf(first + i, all.Count, each.check.Inter))).ToImmutableArray();
-            var props = HealthCheckActor.Props(servers.First().backend, starts, _services, takesSamples && FirstVerdicts.AreCounted(starts.Length));
+            var starts = servers.Select((each, i) => new HealthCheckActor.CheckedServer(each.server, StartOf(first + i, all.Count, each.check.Inter))).ToImmutableArray();
+            var props = HealthCheckActor.Props(servers.First().backend, starts, _services, takesSamples && InitialCheckPolicy.AreSummarized(starts.Length));
             _checks[servers.Key] = _children.Start(props, servers.Key, servers.Key);
             first += starts.Length;
         }
 
-        var asked = (from backend in backends
-                     from server in backend.Servers
-                     where server.Health.Agent is not null
-                     select (backend, server, server.Health.Agent!.Inter)).ToList();
-        for (var i = 0; i < asked.Count; i++)
+        var agents = (from backend in backends
+                      from server in backend.Servers
+                      where server.Health.Agent is not null
+                      select (backend, server, server.Health.Agent!.Inter)).ToList();
+        for (var i = 0; i < agents.Count; i++)
         {
-            var (backend, server, inter) = asked[i];
-            // Names of backends have no dots.
-            _children.Start(AgentActor.Props(backend.Name, server, _services, StartOf(i, asked.Count, inter)), $"{backend.Name}.agent-{server.Name}", backend.Name);
+            var (backend, server, inter) = agents[i];
+            // Backend names contain no dots.
+            _children.Start(AgentActor.Props(backend.Name, server, _services, StartOf(i, agents.Count, inter)), $"{backend.Name}.agent-{server.Name}", backend.Name);
         }
     }
 
-    private void End(ReloadMessages.EndBackends order)
+    private void OnStopBackends(ReloadMessages.StopBackends command)
     {
-        foreach (var backend in order.Backends)
+        foreach (var backend in command.Backends)
             _checks.Remove(backend);
-        _children.End(order.Backends);
+        _children.Stop(command.Backends);
     }
 
-    private void Replace(ReloadMessages.BackendsReplaced replaced)
+    private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
     {
         _settings = replaced.Next;
-        _roster.Replace(replaced.Next, replaced.Changed);
-        Begin([.. replaced.Fresh]);
+        _assignments.Replace(replaced.Next, replaced.Changed);
+        StartChecks([.. replaced.BackendsToStart]);
     }
 
-    /// <summary>How the i-th of so many checks begins.</summary>
+    /// <summary>Returns the start time of check i out of count.</summary>
     private static CheckStart StartOf(int i, int count, TimeSpan inter)
     {
-        var longest = SpreadPerCheck * count > ShortestSpread ? SpreadPerCheck * count : ShortestSpread;
+        var longest = SpreadPerCheck * count > MinSpread ? SpreadPerCheck * count : MinSpread;
         var spread = inter < longest ? inter : longest;
         return new CheckStart(spread * i / count, (i + 1.0) / count, HealthCounter.Initial);
     }
 
-    private void Checked(HealthMessages.ServerChecked verdict)
+    private void OnServerChecked(HealthMessages.ServerChecked result)
     {
-        var server = new ServerName(verdict.Backend, verdict.Server);
-        _roster.Note(server, verdict);
-        Context.Parent.Tell(verdict);
+        var server = new ServerName(result.Backend, result.Server);
+        _assignments.RecordResult(server, result);
+        Context.Parent.Tell(result);
         foreach (var (backend, tracker) in _trackers[server])
         {
-            var passedOn = verdict with { Backend = backend, Server = tracker.Name };
-            _services.Verdicts.Remember(tracker, passedOn);
+            var passedOn = result with { Backend = backend, Server = tracker.Name };
+            _services.HealthStates.Set(tracker, passedOn);
             Context.Parent.Tell(passedOn);
         }
     }
@@ -131,17 +131,17 @@ public sealed class HealthSupervisor : ReceiveActor, IWithTimers
             checks.Tell(HealthCheckActor.CheckAll.Instance);
     }
 
-    private void SetDuties(ClusterPicture picture)
+    private void UpdateAssignments(ClusterSnapshot snapshot)
     {
         if (Timers.IsTimerActive(nameof(CheckAll)))
         {
-            // The others' words wait as well: to take them in costs as much.
-            if (picture.Owners().Count + picture.Foreign().Count < _settings.Vips.Length)
+            // Peer results are deferred too, because processing them costs as much.
+            if (snapshot.Owners().Count + snapshot.ExternalMasters().Count < _settings.Vips.Length)
                 return;
             CheckAll();
         }
 
-        foreach (var (server, duty) in _roster.Changes(picture))
-            _checks.GetValueOrDefault(server.Backend)?.Tell(new HealthCheckActor.DutyChanged(server.Server, duty));
+        foreach (var (server, assignment) in _assignments.Changes(snapshot))
+            _checks.GetValueOrDefault(server.Backend)?.Tell(new HealthCheckActor.AssignmentChanged(server.Server, assignment));
     }
 }

@@ -8,37 +8,38 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// The check of one server, which the scheduler runs, or whose outcome is taken from the nodes that are on duty: logs what changes and tells it upwards.
-/// Belongs to the <see cref="HealthCheckActor"/> of its backend, whose context and log it has.
+/// The health check of one server. The result comes from the scheduler or from the nodes assigned to probe the server. Changes are logged
+/// and sent to the parent. Owned by the backend's <see cref="HealthCheckActor"/>, whose context and log it uses.
 /// </summary>
 /// <remarks>
-/// A node probes while it is on duty; and off duty until it has reached the server once, when its own traffic does not reach it, and when nobody
-/// on duty is heard. While it probes, its own verdict counts, which is its veto; until there is one, and off duty, that of the others does.
+/// A node always probes while it is assigned. Otherwise it probes until it has reached the server once, when its own traffic to the server
+/// fails, and when no assigned node reports. While it probes, its own result overrides that of its peers. The peers' result applies before
+/// the first local result and while the node does not probe.
 /// </remarks>
-/// <param name="start">When probes begin.</param>
+/// <param name="start">When probing starts.</param>
 internal sealed class ServerCheck(BackendSettings backend, ServerSettings server, CheckStart start, HealthServices services, IActorContext context, ILoggingAdapter log) : IDisposable
 {
     private readonly CheckSettings _check = backend.CheckOf(server) ?? throw new ArgumentException($"{backend.Name}/{server.Name} has no check", nameof(server));
     private IScheduledCheck? _running;
     private CheckReport _own = new(HealthState.Starting, default);
-    private CheckDuty _duty = CheckDuty.Alone;
-    private HealthState _state = services.Verdicts.CounterOf(backend.Name, server).State;
+    private ProbeAssignment _assignment = ProbeAssignment.Initial;
+    private HealthState _state = services.HealthStates.CounterOf(backend.Name, server).State;
     private string _warning = "";
-    private DateTimeOffset _since = services.Verdicts.Recall(backend.Name, server)?.Since ?? services.Time.GetUtcNow();
-    private long _life;
+    private DateTimeOffset _since = services.HealthStates.Get(backend.Name, server)?.Since ?? services.Time.GetUtcNow();
+    private long _generation;
     private long _failedBefore;
     private bool _isAssumed;    // The own state comes from init-state and no check has confirmed it.
 
-    /// <summary>Whether it has ever probed.</summary>
-    public bool HasBegun => _life != 0;
+    /// <summary>Whether probing has ever started.</summary>
+    public bool HasStarted => _generation != 0;
 
-    /// <summary>Whether it goes before the other checks of its backend, which wait.</summary>
+    /// <summary>Whether this check runs first while the other checks of its backend are deferred.</summary>
     public bool IsSample { get; set; }
 
-    /// <summary>Probes go on from what is known of the server.</summary>
-    public void Begin()
+    /// <summary>Starts probing from the server's last known state.</summary>
+    public void Start()
     {
-        var known = services.Verdicts.CounterOf(backend.Name, server);
+        var known = services.HealthStates.CounterOf(backend.Name, server);
         var counter = (known.State, server.Health.InitState) switch
         {
             (HealthState.Starting, InitState.FullyDown) => new HealthCounter(HealthState.Down, 0),
@@ -46,79 +47,79 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
             _ => known,
         };
         _isAssumed = counter != known;
-        Probe(start with { Counter = counter });
+        StartProbing(start with { Counter = counter });
     }
 
-    public void Reported(Told told)
+    public void OnReport(ProbeReport message)
     {
-        if (told.Life != _life || _running is null)
+        if (message.Generation != _generation || _running is null)
             return;
 
-        _own = told.Report;
+        _own = message.Report;
         _isAssumed &= _own.State is HealthState.GoingUp or HealthState.GoingDown;
-        RestOffDuty();
-        Conclude();
+        StopIfUnassigned();
+        PublishEffectiveResult();
     }
 
-    public void SetDuty(CheckDuty duty)
+    public void SetAssignment(ProbeAssignment assignment)
     {
-        _duty = duty;
-        if (_running is null && (duty.IsOnDuty || duty.Relied is null))
-            Begin();
+        _assignment = assignment;
+        if (_running is null && (assignment.IsAssigned || assignment.PeerHealth is null))
+            Start();
 
-        RestOffDuty();
-        Conclude();
+        StopIfUnassigned();
+        PublishEffectiveResult();
     }
 
-    public void Suspect(HealthMessages.TrafficErrors errors)
+    public void OnTrafficErrors(HealthMessages.TrafficErrors errors)
     {
         if (_running is null)
         {
             // The first probe decides.
-            Probe(default);
+            StartProbing(default);
         }
         else
         {
-            _running.Suspect(_check.OnError, $"{errors.Count} errors of traffic in a row");
+            _running.OnTrafficError(_check.OnError, $"{errors.Count} errors of traffic in a row");
         }
     }
 
     public void Dispose() => _running?.Dispose();
 
-    private void Probe(CheckStart how)
+    private void StartProbing(CheckStart checkStart)
     {
-        // Grows over restarts of the actor and of the check, so that what a former one told is known.
-        var life = _life = Math.Max(_life + 1, services.Time.GetTimestamp());
+        // Increases across restarts of the actor and the check, so that reports of an earlier run can be recognized.
+        var generation = _generation = Math.Max(_generation + 1, services.Time.GetTimestamp());
         var self = context.Self;
-        _failedBefore = services.Verdicts.Recall(backend.Name, server)?.Failed ?? 0;
-        _own = new CheckReport(how.Counter.State, default);
-        _running = services.Checks.Start(_check, services.Probes.Create(backend.Name, _check, server), how, report => self.Tell(new Told(server.Name, life, report)));
+        _failedBefore = services.HealthStates.Get(backend.Name, server)?.Failed ?? 0;
+        _own = new CheckReport(checkStart.Counter.State, default);
+        _running = services.Checks.Start(_check, services.Probes.Create(backend.Name, _check, server), checkStart, report => self.Tell(new ProbeReport(server.Name, generation, report)));
     }
 
-    private void RestOffDuty()
+    private void StopIfUnassigned()
     {
-        if (_running is not null && !_duty.IsOnDuty && _duty.Relied is not null && _own.Last.Code != ProbeCode.Unknown && _own.State == HealthState.Up)
+        if (_running is not null && !_assignment.IsAssigned && _assignment.PeerHealth is not null && _own.Last.Code != ProbeCode.Unknown && _own.State == HealthState.Up)
         {
             _running.Dispose();
             _running = null;
         }
     }
 
-    private void Conclude()
+    private void PublishEffectiveResult()
     {
-        if ((_running is null || _own.State == HealthState.Starting || _isAssumed) && _duty.Relied is { } relied)
-            Tell(relied.State, new ProbeResult(ProbeCode.Unknown, $"{relied.Node}: {relied.Check}", TimeSpan.Zero));
+        if ((_running is null || _own.State == HealthState.Starting || _isAssumed) && _assignment.PeerHealth is { } relied)
+            Publish(relied.State, new ProbeResult(ProbeCode.Unknown, $"{relied.Node}: {relied.Check}", TimeSpan.Zero));
         else if (_own.Last.Code != ProbeCode.Unknown)
-            Tell(_own.State, _own.Last);
+            Publish(_own.State, _own.Last);
     }
 
-    private void Tell(HealthState state, ProbeResult last)
+    private void Publish(HealthState state, ProbeResult last)
     {
-        if (state.IsUsable() != _state.IsUsable() || state.TakesNew() != _state.TakesNew() || (_state == HealthState.Starting && state != _state))
+        if (state.IsUsable() != _state.IsUsable() || state.AcceptsNewSessions() != _state.AcceptsNewSessions() || (_state == HealthState.Starting && state != _state))
         {
             _since = services.Time.GetUtcNow();
-            if (_state != HealthState.Starting || FirstVerdicts.IsNamed(state, backend.Servers.Length))
-                log.Info("{0}/{1}: {2} to {3}: {4}", backend.Name, server.Name, Words.Of(_state), Words.Of(state), Words.Of(last));
+            if (_state != HealthState.Starting || InitialCheckPolicy.IsReportedIndividually(state, backend.Servers.Length))
+                log.Info("{0}/{1}: {2} to {3}: {4}", backend.Name, server.Name, DisplayText.Of(_state), DisplayText.Of(state), DisplayText.Of(last));
         }
 
         if (last.Warning.Length > 0 && last.Warning != _warning)
@@ -128,15 +129,15 @@ internal sealed class ServerCheck(BackendSettings backend, ServerSettings server
         }
 
         _state = state;
-        var verdict = new HealthMessages.ServerChecked(backend.Name, server.Name, state, last, _since)
+        var result = new HealthMessages.ServerChecked(backend.Name, server.Name, state, last, _since)
         {
             Failed = _failedBefore + _own.Failed,
             IsSample = IsSample && state == HealthState.Up,
         };
-        services.Verdicts.Remember(server, verdict);
-        context.Parent.Tell(verdict);
+        services.HealthStates.Set(server, result);
+        context.Parent.Tell(result);
     }
 
-    /// <summary>What the scheduler says, on its way through the actor's mailbox.</summary>
-    public sealed record Told(string Server, long Life, CheckReport Report) : INodeMessage;
+    /// <summary>Carries a scheduler report through the actor's mailbox.</summary>
+    public sealed record ProbeReport(string Server, long Generation, CheckReport Report) : INodeMessage;
 }

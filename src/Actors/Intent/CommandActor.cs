@@ -13,13 +13,13 @@ public sealed class CommandActor : ReceiveActor, IWithTimers
     private const string PlannerName = "planner";
 
     private readonly Dictionary<long, Pending> _pending = [];
-    private readonly SettingsInForce _settings;
+    private readonly ActiveSettings _settings;
     private readonly IntentMemory _intent;
     private readonly NodeTimings _timings;
-    private ClusterPicture _picture = ClusterPicture.Empty(Akka.Cluster.Cluster.Get(Context.System).SelfAddress);
+    private ClusterSnapshot _snapshot = ClusterSnapshot.Empty(Akka.Cluster.Cluster.Get(Context.System).SelfAddress);
     private long _lastId;
 
-    public CommandActor(SettingsInForce settings, IntentMemory intent, NodeTimings timings)
+    public CommandActor(ActiveSettings settings, IntentMemory intent, NodeTimings timings)
     {
         (_settings, _intent, _timings) = (settings, intent, timings);
 
@@ -29,13 +29,13 @@ public sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.Forget(forget.Node)));
         Receive<AdminMessages.SetServer>(set => Execute(Commands.SetServer(set)));
         Receive<AdminMessages.SetFrontend>(set => Execute(Commands.SetFrontend(set)));
-        Receive<AdminMessages.GetFrontendOrder>(query =>
-            Sender.Tell(new AdminMessages.FrontendOrder(_intent.Current.Overrides.StateOf("", query.Frontend))));
+        Receive<AdminMessages.GetFrontendAdminState>(query =>
+            Sender.Tell(new AdminMessages.FrontendAdminState(_intent.Current.Overrides.StateOf("", query.Frontend))));
         Receive<ClusterMessages.PinVip>(pin => ExecuteForLegacyNode(Commands.Pin(pin.Vip, pin.Node)));
         Receive<ClusterMessages.UnpinVip>(unpin => ExecuteForLegacyNode(Commands.Release(unpin.Vip)));
         Receive<ClusterMessages.DrainNode>(drain => ExecuteForLegacyNode(Commands.Drain(drain.Node, drain.Drain)));
         Receive<IntentMessages.Written>(OnWritten);
-        Receive<ClusterPicture>(OnPicture);
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<Resend>(_ => SendUnsent());
         Receive<TimedOut>(timeout => OnTimedOut(timeout.Id));
     }
@@ -50,13 +50,13 @@ public sealed class CommandActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private IntentCommands Commands => new(_settings.Current, _picture with { Intent = _intent.Current });
+    private IntentCommands Commands => new(_settings.Current, _snapshot with { Intent = _intent.Current });
 
-    public static Props Props(SettingsInForce settings, IntentMemory intent, NodeTimings timings) =>
+    public static Props Props(ActiveSettings settings, IntentMemory intent, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new CommandActor(settings, intent, timings));
 
     private void ExecuteInCluster(IntentCommand command) =>
-        Execute(_picture.View.Leader is null ? IntentCommand.Refused("the cluster has no leader now, so nobody can plan") : command);
+        Execute(_snapshot.View.Leader is null ? IntentCommand.Refused("the cluster has no leader now, so nobody can plan") : command);
 
     private void Execute(IntentCommand command)
     {
@@ -79,7 +79,7 @@ public sealed class CommandActor : ReceiveActor, IWithTimers
     // The earlier release repeats its request until a plan follows it, and expects no reply.
     private void ExecuteForLegacyNode(IntentCommand command)
     {
-        if (_picture.View.IsLeader && command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
+        if (_snapshot.View.IsLeader && command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
             Context.Parent.Tell(new IntentMessages.Write(++_lastId, command.Values));
     }
 
@@ -87,13 +87,13 @@ public sealed class CommandActor : ReceiveActor, IWithTimers
     private void SendUnsent()
     {
         // The import of that release's last plan would undo a drain or pin that is written before it.
-        var isImportDue = LegacyIntent.NeedsImport(_intent.Current, _picture.Plan);
+        var isImportDue = LegacyIntent.NeedsImport(_intent.Current, _snapshot.Plan);
         foreach (var (id, pending) in _pending.Where(each => each.Value.Progress == Progress.Unsent).ToList())
         {
-            if (pending.Command.LegacyRequest is { } request && (_picture.View.HasLegacyLeader || isImportDue))
+            if (pending.Command.LegacyRequest is { } request && (_snapshot.View.HasLegacyLeader || isImportDue))
             {
-                if (_picture.View.HasLegacyLeader)
-                    Context.SiblingOnNode(_picture.View.Leader!, PlannerName).Tell(request);
+                if (_snapshot.View.HasLegacyLeader)
+                    Context.SiblingOnNode(_snapshot.View.Leader!, PlannerName).Tell(request);
                 Timers.StartSingleTimer(nameof(Resend), Resend.Instance, _timings.ReportInterval);
                 continue;
             }
@@ -112,13 +112,13 @@ public sealed class CommandActor : ReceiveActor, IWithTimers
         ReplyToCompleted();
     }
 
-    private void OnPicture(ClusterPicture picture)
+    private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // The first pictures after a reload are empty.
-        if (picture.View.Nodes.IsEmpty)
+        // The first snapshots after a reload are empty.
+        if (snapshot.View.Nodes.IsEmpty)
             return;
 
-        _picture = picture;
+        _snapshot = snapshot;
         ReplyToCompleted();
     }
 
@@ -129,13 +129,13 @@ public sealed class CommandActor : ReceiveActor, IWithTimers
             var text = pending.Command.Describe(_intent.Current);
             if (pending.Command.IsFollowedBy is not { } isFollowedBy)
                 Reply(id, true, text);
-            else if (isFollowedBy(_picture.Plan) && IsPlanCurrent(pending))
-                Reply(id, true, $"{text} by plan {_picture.Plan.Epoch}");
+            else if (isFollowedBy(_snapshot.Plan) && IsPlanCurrent(pending))
+                Reply(id, true, $"{text} by plan {_snapshot.Plan.Epoch}");
         }
     }
 
     // A node that has just joined may not have the plan yet.
-    private bool IsPlanCurrent(Pending pending) => (pending.Progress == Progress.Written && _picture.Plan.Epoch > 0) || _picture.IsSettled();
+    private bool IsPlanCurrent(Pending pending) => (pending.Progress == Progress.Written && _snapshot.Plan.Epoch > 0) || _snapshot.IsSettled();
 
     private void OnTimedOut(long id)
     {

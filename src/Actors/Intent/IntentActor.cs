@@ -18,7 +18,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     /// frame size of 128 kB when they are full.
     /// </summary>
     public const string ReplicatorSettings =
-        $"distributed-data {{ role = {NodeView.IntentRole}, gossip-interval = 1s, notify-subscribers-interval = 1s, max-delta-elements = 2 }}";
+        $"distributed-data {{ role = {Membership.IntentRole}, gossip-interval = 1s, notify-subscribers-interval = 1s, max-delta-elements = 2 }}";
 
     private const int MaxLoggedEntries = 10;
 
@@ -29,7 +29,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private readonly TimeProvider _time;
     private readonly NodeTimings _timings;
     private readonly IActorRef _replicator = DistributedData.Get(Context.System).Replicator;
-    private NodeView? _view;
+    private Membership? _view;
 
     public IntentActor(string node, IntentMemory memory, TimeProvider time, NodeTimings timings)
     {
@@ -38,7 +38,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         Receive<IntentMessages.Write>(OnWrite);
         Receive<IntentMessages.Import>(import => WriteUnconfirmed(import.Entries));
         Receive<Changed>(changed => Apply(((IntentShard)changed.Data).Entries.Values));
-        Receive<ClusterPicture>(OnPicture);
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<UpdateSuccess>(success => _writes.OnShardConfirmed(success.Request as long?));
         Receive<IUpdateResponse>(_ => { }); // The write times out below, and gossip delivers the shard later.
         Receive<ReplicationTimedOut>(timeout => _writes.OnReplicationTimedOut(timeout.Id));
@@ -50,7 +50,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
     private OperatorIntent Intent => _memory.Current;
 
-    private IEnumerable<NodeMember> Replicas => _view?.PeersInReach.Where(node => !node.IsLegacy) ?? [];
+    private IEnumerable<NodeMember> Replicas => _view?.ReachablePeers.Where(node => !node.IsLegacy) ?? [];
 
     public static Props Props(string node, IntentMemory memory, TimeProvider time, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new IntentActor(node, memory, time, timings));
@@ -84,24 +84,24 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         Replicate(entries);
     }
 
-    private void OnPicture(ClusterPicture picture)
+    private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // The first pictures after a reload are empty.
-        if (picture.View.Nodes.IsEmpty)
+        // The first snapshots after a reload are empty.
+        if (snapshot.View.Nodes.IsEmpty)
             return;
 
         var known = Replicas.Select(node => node.Incarnation).ToHashSet();
-        _view = picture.View;
+        _view = snapshot.View;
 
         // Gossip would get there too, but a node that joins must know the drains before it plans.
         if (Replicas.Any(node => !known.Contains(node.Incarnation)))
             Replicate(Intent.Entries.Values);
 
         // A peer reports a change sooner than the replicator's timer would.
-        if (picture.Reports.Values.Any(report => report.IntentDigest is { } digest && digest != Intent.Digest))
+        if (snapshot.Reports.Values.Any(report => report.IntentDigest is { } digest && digest != Intent.Digest))
             _replicator.Tell(FlushChanges.Instance);
 
-        // A forgotten node that is back has to be missed again when it fails.
+        // A forgotten node that has returned must be reported as down again if it fails.
         var self = $"{_view.Self.Host}:{_view.Self.Port}";
         if (_view.SelfIsUp && Intent.Forgotten.FirstOrDefault(absence => absence.Node == _node || absence.Node == self) is { } forgotten)
             WriteUnconfirmed([EntryFor(new IntentValue(new IntentKey(IntentKey.Forgotten, forgotten.Node), ""))]);
@@ -155,7 +155,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
             + $" {Describe(winner)} from {winner.Node} is later. Repeat the discarded command if you still want it.";
         _log.Warning("{0}", text);
         if (loser.Node == _node || _view?.Nodes.ContainsKey(loser.Node) != true)
-            Context.Parent.Tell(new EventMessages.Warned(winner.Subject, text));
+            Context.Parent.Tell(new EventMessages.WarningRaised(winner.Subject, text));
     }
 
     private static string Describe(IntentEntry entry) => entry.Value.Length > 0 ? $"\"{entry.Value}\"" : "unset";

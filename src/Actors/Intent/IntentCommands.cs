@@ -24,17 +24,17 @@ internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<Op
 }
 
 /// <summary>Translates the commands that change the operator intent. Pure.</summary>
-internal sealed class IntentCommands(ServiceSettings settings, ClusterPicture picture)
+internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot snapshot)
 {
-    public IntentCommand Pin(string vip, string node) => PlanningRules.RefuseMove(picture, settings, vip, node) is { } refusal
+    public IntentCommand Pin(string vip, string node) => PlanningPolicy.ValidateMove(snapshot, settings, vip, node) is { } refusal
         ? IntentCommand.Refused(refusal)
-        : Checked(new IntentCommand(PinValues(vip, node), _ => $"{vip} is pinned to {node}")
+        : EnforceEntryLimit(new IntentCommand(PinValues(vip, node), _ => $"{vip} is pinned to {node}")
         {
             IsFollowedBy = plan => plan.Pins.GetValueOrDefault(vip) == node,
             LegacyRequest = new ClusterMessages.PinVip(vip, node),
         });
 
-    public IntentCommand Release(string vip) => !picture.Intent.Pins.ContainsKey(vip) && !picture.Plan.Pins.ContainsKey(vip)
+    public IntentCommand Release(string vip) => !snapshot.Intent.Pins.ContainsKey(vip) && !snapshot.Plan.Pins.ContainsKey(vip)
         ? IntentCommand.Refused($"{vip} is not pinned")
         : new IntentCommand(PinValues(vip, ""), _ => $"{vip} is released")
         {
@@ -42,9 +42,9 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterPicture pi
             LegacyRequest = new ClusterMessages.UnpinVip(vip),
         };
 
-    public IntentCommand Drain(string node, bool drain) => PlanningRules.RefuseDrain(picture, node, drain) is { } refusal
+    public IntentCommand Drain(string node, bool drain) => PlanningPolicy.ValidateDrain(snapshot, node, drain) is { } refusal
         ? IntentCommand.Refused(refusal)
-        : Checked(new IntentCommand(
+        : EnforceEntryLimit(new IntentCommand(
             [new IntentValue(new IntentKey(IntentKey.Drain, node), drain ? OperatorIntent.Drained : "")],
             _ => $"{node} is {(drain ? "drained" : "no longer drained")}")
         {
@@ -54,33 +54,33 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterPicture pi
 
     public IntentCommand Forget(string node)
     {
-        if (picture.View.Nodes.ContainsKey(node))
+        if (snapshot.View.Nodes.ContainsKey(node))
             return IntentCommand.Refused($"{node} is a member of the cluster: stop it first");
-        if (AbsentNodes.Of(settings, picture).FirstOrDefault(lost => lost.Node == node) is not { } absence)
+        if (AbsentNodes.Of(settings, snapshot).FirstOrDefault(lost => lost.Node == node) is not { } absence)
             return IntentCommand.Refused($"no node {node} is down");
 
-        return Checked(new IntentCommand(
+        return EnforceEntryLimit(new IntentCommand(
             [new IntentValue(new IntentKey(IntentKey.Forgotten, node), absence.Address, MinStamp: absence.UnixMs + 1)],
             _ => $"{node} is forgotten"));
     }
 
     public IntentCommand SetServer(AdminMessages.SetServer command)
     {
-        if (TrafficOrders.Refuse(settings, command) is { } refusal)
+        if (TrafficCommandValidator.Validate(settings, command) is { } refusal)
             return IntentCommand.Refused(refusal);
 
         var servers = settings.Backends.First(backend => backend.Name == command.Backend).Servers
             .Select(server => server.Name).Where(name => command.Server.Length == 0 || name == command.Server).ToList();
-        return Checked(new IntentCommand(
-            [.. servers.SelectMany(server => ServerValues(command.Backend, server, command.State?.Word(), command.Weight))],
+        return EnforceEntryLimit(new IntentCommand(
+            [.. servers.SelectMany(server => ServerValues(command.Backend, server, command.State?.ToKeyword(), command.Weight))],
             intent => string.Join('\n', servers.Select(server => Describe(intent.Overrides.Entries[(command.Backend, server)])))));
     }
 
-    public IntentCommand SetFrontend(AdminMessages.SetFrontend command) => TrafficOrders.Refuse(settings, command) is { } refusal
+    public IntentCommand SetFrontend(AdminMessages.SetFrontend command) => TrafficCommandValidator.Validate(settings, command) is { } refusal
         ? IntentCommand.Refused(refusal)
-        : Checked(new IntentCommand(
-            [new IntentValue(new IntentKey(IntentKey.FrontendState, command.Frontend), command.State.Word())],
-            _ => $"{command.Frontend}: {command.State.Word()}"));
+        : EnforceEntryLimit(new IntentCommand(
+            [new IntentValue(new IntentKey(IntentKey.FrontendState, command.Frontend), command.State.ToKeyword())],
+            _ => $"{command.Frontend}: {command.State.ToKeyword()}"));
 
     /// <param name="state">Null leaves the state unchanged.</param>
     /// <param name="weight">Null leaves the weight unchanged.</param>
@@ -102,12 +102,12 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterPicture pi
 
     private ImmutableArray<IntentValue> PinValues(string vip, string node) =>
     [
-        .. VipUnits.With(vip, PlanningRules.VipsOf(picture, settings)).Select(each => new IntentValue(new IntentKey(IntentKey.Pin, each), node)),
+        .. SyncGroupPlanning.GroupOf(vip, PlanningPolicy.VipsOf(snapshot, settings)).Select(each => new IntentValue(new IntentKey(IntentKey.Pin, each), node)),
     ];
 
-    private IntentCommand Checked(IntentCommand command)
+    private IntentCommand EnforceEntryLimit(IntentCommand command)
     {
-        var known = picture.Intent.Entries;
+        var known = snapshot.Intent.Entries;
         var added = command.Values.Count(value => !known.ContainsKey(value.Key));
         return added == 0 || known.Count + added <= OperatorIntent.MaxEntries
             ? command

@@ -24,7 +24,7 @@ public sealed class LegacyIntentActor : ReceiveActor
     {
         (_node, _intent, _time) = (node, intent, time);
 
-        Receive<ClusterPicture>(OnPicture);
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<ClusterMessages.Overrides>(records => Import(LegacyIntent.FromOverrides(_intent.Current, records.Entries)));
         Receive<ClusterMessages.TrafficReport>(_ => { });
         Receive<ClusterMessages.Unreadable>(_ => { });
@@ -33,13 +33,13 @@ public sealed class LegacyIntentActor : ReceiveActor
     public static Props Props(string node, IntentMemory intent, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new LegacyIntentActor(node, intent, time));
 
-    private void OnPicture(ClusterPicture picture)
+    private void OnSnapshot(ClusterSnapshot snapshot)
     {
         var intent = _intent.Current;
-        if (LegacyIntent.NeedsImport(intent, picture.Plan))
-            Import(LegacyIntent.FromPlan(intent, picture.Plan, _time.GetUtcNow(), _node));
+        if (LegacyIntent.NeedsImport(intent, snapshot.Plan))
+            Import(LegacyIntent.FromPlan(intent, snapshot.Plan, _time.GetUtcNow(), _node));
 
-        var peers = picture.View.PeersInReach.Where(node => node.IsLegacy).ToList();
+        var peers = snapshot.View.ReachablePeers.Where(node => node.IsLegacy).ToList();
         var names = string.Join(' ', peers.Select(node => node.Incarnation));
         if (peers.Count == 0 || ((intent, names) == (_sent.Intent, _sent.Peers) && _time.GetElapsedTime(_sent.At) < ResendInterval))
             return;

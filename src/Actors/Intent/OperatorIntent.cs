@@ -28,7 +28,7 @@ public sealed class OperatorIntent : INodeMessage
         Drains = set[IntentKey.Drain].Select(entry => entry.Subject).ToImmutableSortedSet(StringComparer.Ordinal);
         Pins = set[IntentKey.Pin].ToImmutableSortedDictionary(entry => entry.Subject, entry => entry.Value, StringComparer.Ordinal);
         Forgotten = [.. set[IntentKey.Forgotten].Select(entry => new Absence(entry.Subject, entry.Value, entry.Stamp, IsExpected: true))];
-        Overrides = OverrideTable.Empty.With(OverridesOf(entries.Values).Where(each => each.IsWhole));
+        Overrides = OverrideTable.Empty.With(OverridesOf(entries.Values).Where(each => each.IsValid));
         Digest = entries.Values.Sum(entry =>
             (long)MurmurHash.StringHash(string.Create(CultureInfo.InvariantCulture, $"{entry.Key} {entry.Value} {entry.Stamp}")));
     }

@@ -3,7 +3,7 @@ using System.Net;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>Operators' questions and orders about clients that do too much.</summary>
+/// <summary>Operator queries and commands for client limits and bans.</summary>
 public static class ClientMessages
 {
     /// <summary>Asks for the <see cref="LimitTable"/> of this node.</summary>
@@ -12,19 +12,19 @@ public static class ClientMessages
         public static readonly GetLimits Instance = new();
     }
 
-    /// <summary>Answer to <see cref="GetLimits"/>, by frontend.</summary>
+    /// <summary>The reply to <see cref="GetLimits"/>, by frontend.</summary>
     public sealed record LimitTable(ImmutableArray<LimitRow> Rows) : INodeMessage;
 
-    /// <summary>What clients of a frontend may do.</summary>
-    /// <param name="Over">How much, as the configuration has it.</param>
-    /// <param name="Then">What follows.</param>
-    /// <param name="Refused">Connections and requests that were over it since this node started.</param>
+    /// <summary>One client limit of a frontend.</summary>
+    /// <param name="Over">The threshold, as configured.</param>
+    /// <param name="Then">The action when it is exceeded.</param>
+    /// <param name="Refused">Connections and requests over the limit since this node started.</param>
     public sealed record LimitRow(string Frontend, string Limit, string Over, string Then, long Refused);
 
-    /// <summary>Turns the clients of a network away on all nodes, for a time. Answered by <see cref="AdminMessages.ChangeResult"/>.</summary>
+    /// <summary>Temporarily bans a network on all nodes. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
     public sealed record AddBan(IPNetwork Network, TimeSpan Time, string Cause) : IBanQuery;
 
-    /// <summary>Lets them in again. Answered by <see cref="AdminMessages.ChangeResult"/>.</summary>
+    /// <summary>Lifts a ban. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
     public sealed record RemoveBan(IPNetwork Network) : IBanQuery;
 
     /// <summary>Asks for <see cref="BanTable"/>.</summary>
@@ -33,11 +33,11 @@ public static class ClientMessages
         public static readonly GetBans Instance = new();
     }
 
-    /// <summary>Answer to <see cref="GetBans"/>, the newest first, 10000 at most.</summary>
+    /// <summary>The reply to <see cref="GetBans"/>: at most 10000 bans, newest first.</summary>
     public sealed record BanTable(ImmutableArray<BanRow> Rows) : INodeMessage;
 
-    /// <summary>A network whose clients are turned away on all nodes.</summary>
+    /// <summary>A network that is banned on all nodes.</summary>
     /// <param name="Until">UTC, ISO 8601.</param>
-    /// <param name="Node">Where a limit or an operator said so.</param>
+    /// <param name="Node">The node where a limit or an operator created the ban.</param>
     public sealed record BanRow(string Network, string Until, string Since, string Node, string Cause);
 }

@@ -8,21 +8,23 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>What nodes tell each other besides plans.</summary>
+/// <summary>The messages between nodes, other than plans.</summary>
 public static class ClusterMessages
 {
-    /// <summary>What a node says of itself: sent to every peer when it changes and once per report interval.</summary>
-    /// <param name="Incarnation">Akka's uid of the node's actor system; a restarted node has another.</param>
-    /// <param name="Version">Grows with every report of one incarnation.</param>
-    /// <param name="Revision">Of the node's configuration.</param>
-    /// <param name="Epoch">Of the newest plan that the node knows; 0: none.</param>
-    /// <param name="PlanLeader">Address of the leader that made that plan; empty: none.</param>
+    /// <summary>A node's own state, sent to every peer on each change and once per report interval.</summary>
+    /// <param name="Incarnation">The Akka UID of the node's actor system. It changes when the node restarts.</param>
+    /// <param name="Version">Increases with every report of an incarnation.</param>
+    /// <param name="Revision">The node's configuration revision.</param>
+    /// <param name="Epoch">The epoch of the node's latest plan, or 0.</param>
+    /// <param name="PlanLeader">The address of the leader that made that plan, or empty.</param>
     /// <param name="Weight">0-1000, <c>ha.node.weight</c>.</param>
-    /// <param name="Drained">The node is about to stop and wants no VIPs.</param>
-    /// <param name="FailedBackends">Backends without a usable server as seen from the node, of those that VIPs require; sorted.</param>
+    /// <param name="Drained">The node is about to stop and should get no VIPs.</param>
+    /// <param name="FailedBackends">Backends required by VIPs that have no usable server on this node; sorted.</param>
     /// <param name="Owned">The VIPs that the node is Master for, in name order.</param>
-    /// <param name="Load">Null: from a node of an earlier version.</param>
-    /// <param name="FailedTracks">Tracks that keep VIPs away from the node, of weight 0; sorted. Null: from a node of an earlier version.</param>
+    /// <param name="Load">Null from a node of an earlier version.</param>
+    /// <param name="FailedTracks">
+    /// Failed tracks of weight 0, which keep VIPs off the node; sorted. Null from a node of an earlier version.
+    /// </param>
     public sealed record NodeReport(
         string Node,
         long Incarnation,
@@ -47,16 +49,18 @@ public static class ClusterMessages
         /// <summary>Digest of the operator intent that the node has. Null: release 0.1.</summary>
         public long? IntentDigest { get; init; }
 
-        /// <summary>Nodes that were members, so that who comes later learns of them; null: there are none.</summary>
+        /// <summary>The former members, so that new nodes learn of them. Null if there are none.</summary>
         public ImmutableArray<Absence>? Absent { get; init; }
 
-        /// <summary>VIPs that the node hears to be owned by who is no node of the cluster; null: there are none.</summary>
+        /// <summary>VIPs that the node sees owned by a router outside the cluster. Null if there are none.</summary>
         public ImmutableArray<ForeignVip>? Foreign { get; init; }
 
-        /// <summary>Where the node takes packets to VIPs that all nodes serve; null: nowhere.</summary>
-        public ImmutableArray<Seat>? Seats { get; init; }
+        /// <summary>Where the node receives packets for spread VIPs. Null if it receives none.</summary>
+        public ImmutableArray<SpreadMember>? Seats { get; init; }
 
-        /// <summary>VIPs whose connections the node goes on serving after a planned move, or is about to. Null: from a node of an earlier version.</summary>
+        /// <summary>
+        /// VIPs whose connections the node continues, or is about to continue, to serve after a planned move. Null from an earlier version.
+        /// </summary>
         public ImmutableArray<string>? Kept { get; init; }
 
         /// <summary>Problems that components of the node have raised. Null: none, or the node is of an earlier version.</summary>
@@ -74,22 +78,22 @@ public static class ClusterMessages
         /// <summary>Null: as far as the node knows, all nodes have the same.</summary>
         public ServiceCatalog? Catalog { get; init; }
 
-        /// <summary>Place of the newest plan that the node knows.</summary>
+        /// <summary>The stamp of the node's latest plan.</summary>
         [JsonIgnore]
         public PlanStamp PlanStamp => new(PlanOrigin, Epoch, PlanLeader);
     }
 
-    /// <summary>How a node does on the wire, in its report; since its process started.</summary>
-    /// <param name="LateWakeUps">Of its redundancy thread, by more than half of the shortest advertisement interval.</param>
-    /// <param name="WorstLateMs">The worst of them, milliseconds.</param>
+    /// <summary>The timing of a node's redundancy thread since its process started.</summary>
+    /// <param name="LateWakeUps">Wake-ups that were late by more than half of the shortest advertisement interval.</param>
+    /// <param name="WorstLateMs">The worst delay, in milliseconds.</param>
     public sealed record NodeWire(long LateWakeUps, double WorstLateMs);
 
-    /// <summary>What a node carries and sees, in its report.</summary>
+    /// <summary>A node's traffic and connectivity.</summary>
     /// <param name="Sessions">Open connections of its frontends.</param>
-    /// <param name="BytesIn">From clients, since the process started.</param>
-    /// <param name="BytesOut">To clients, since the process started.</param>
+    /// <param name="BytesIn">Bytes from clients since the process started.</param>
+    /// <param name="BytesOut">Bytes to clients since the process started.</param>
     /// <param name="Unreachable">Members that it cannot reach, in name order.</param>
-    /// <param name="Idle">VIPs that the node is to take part in and cannot, as without link, in name order.</param>
+    /// <param name="Idle">VIPs whose election the node should join but cannot, for example without a link; in name order.</param>
     public sealed record NodeLoad(
         long Sessions, long BytesIn, long BytesOut, ImmutableArray<string> Unreachable, ImmutableArray<string> Idle);
 
@@ -97,59 +101,61 @@ public static class ClusterMessages
     /// <param name="SinceUnixMs">When the node became Master, milliseconds since 1970 by the node's own clock; for display only.</param>
     public sealed record OwnedVip(string Vip, long SinceUnixMs, string Cause);
 
-    /// <summary>How the owner of a VIP that all nodes serve hands packets to a node.</summary>
-    /// <param name="Mac">Of the node's interface there, its six bytes as a number.</param>
-    public sealed record Seat(string Vip, KeeperRoute Route, long Mac)
+    /// <summary>Describes how the owner of a spread VIP forwards packets to a node.</summary>
+    /// <param name="Mac">The MAC address of the node's interface for the VIP, as a number.</param>
+    public sealed record SpreadMember(string Vip, NodeRoute Route, long Mac)
     {
-        /// <summary>Stamp of the table of slots that the node goes by.</summary>
+        /// <summary>The stamp of the slot table that the node uses.</summary>
         public long Table { get; init; }
 
         /// <summary>
-        /// The tables by which the node's open connections were dealt, the present one last, each as weights by node: who comes later finds those connections
-        /// only if it knows them all. Null or empty: none yet.
+        /// The slot tables under which the node's open connections were assigned, each as weights by node, with the current one last. A
+        /// node that joins later needs all of them to find those connections. Null or empty if there are none yet.
         /// </summary>
         public ImmutableArray<ImmutableDictionary<string, int>>? Tables { get; init; }
 
-        /// <summary>Open connections to the VIP that the node has.</summary>
+        /// <summary>The node's open connections to the VIP.</summary>
         public int Connections { get; init; }
 
-        /// <summary>By node: a number for the last time that this one took it for dead; null: it never has.</summary>
+        /// <summary>By peer, an ID for the last time this node suspected it of being dead. Null if it has never suspected any.</summary>
         public ImmutableDictionary<string, long>? Doubts { get; init; }
 
-        /// <summary>By node: its last such number for this one that this one goes by.</summary>
+        /// <summary>By peer, the ID of that peer's last suspicion of this node that this node has applied.</summary>
         public ImmutableDictionary<string, long>? HeardDoubts { get; init; }
 
-        /// <summary>Null: what came over the wire is no address.</summary>
+        /// <summary>Returns null if the received values are not a valid address.</summary>
         public Neighbour? ToNeighbour() =>
             Mac is > 0 and < 1L << 48 && Route.ToNeighbour() is { } at ? at with { Mac = new MacAddress((ulong)Mac) } : null;
     }
 
-    /// <summary>A VIP whose owner is no node of the cluster.</summary>
-    /// <param name="Address">Source of the owner's adverts.</param>
+    /// <summary>A VIP owned by a router outside the cluster.</summary>
+    /// <param name="Address">The source of the owner's adverts.</param>
     /// <param name="Protocol">As in the configuration.</param>
     /// <param name="Priority">See <see cref="Net.Redundancy.ForeignMaster"/>.</param>
     public sealed record ForeignVip(string Vip, string Address, string Protocol, int Priority);
 
-    /// <summary>The verdicts of one node on the servers of one backend; sent apart from the report to keep both small.</summary>
+    /// <summary>One node's health states for the servers of one backend. Sent separately from the node report to keep both small.</summary>
     public sealed record HealthReport(
-        string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerVerdict> Servers) : IClusterMessage
+        string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerHealth> Servers) : IClusterMessage
     {
-        /// <summary>Of a backend with many servers, this is one piece. Nodes of an earlier version send one only, and take the first.</summary>
+        /// <summary>
+        /// The page, for a backend with many servers. Nodes of an earlier version send only one page and use only the first.
+        /// </summary>
         public Piece Piece { get; init; }
     }
 
-    /// <summary>Place of a message among those that say one thing together, as one of them would not fit in a frame.</summary>
-    /// <param name="Number">From 0.</param>
-    /// <param name="Rest">How many follow.</param>
+    /// <summary>The position of a page in a report that is too large for one frame.</summary>
+    /// <param name="Number">Zero-based.</param>
+    /// <param name="Rest">The number of pages that follow.</param>
     public readonly record struct Piece(int Number, int Rest)
     {
-        // Of the shortest pieces: more servers than a backend has; a peer must not fill our memory.
-        private const int Most = 1000;
+        // Keeps a peer from exhausting memory. Even with the smallest pages, this is more servers than a backend has.
+        private const int MaxPages = 1000;
 
-        /// <summary>Whether a receiver can make sense of it.</summary>
-        internal bool IsWhole => Number is >= 0 and < Most && Rest is >= 0 and < Most;
+        /// <summary>Whether the values are in range.</summary>
+        internal bool IsValid => Number is >= 0 and < MaxPages && Rest is >= 0 and < MaxPages;
 
-        /// <summary>Entries in pieces of a length; at least one piece.</summary>
+        /// <summary>Splits entries into pages of the given length. Returns at least one page.</summary>
         public static IEnumerable<(ImmutableArray<T> Entries, Piece Piece)> Of<T>(IReadOnlyCollection<T> entries, int length)
         {
             var last = Math.Max(0, entries.Count - 1) / length;
@@ -158,29 +164,29 @@ public static class ClusterMessages
         }
     }
 
-    /// <summary>One node's verdict on one server.</summary>
+    /// <summary>One node's health state for one server.</summary>
     /// <param name="State">starting, up, going-down, down, going-up or draining.</param>
-    /// <param name="Check">Code of the last probe, HAProxy's check_status.</param>
-    /// <param name="DurationMs">Of the last probe.</param>
-    /// <param name="SinceUnixMs">When the state last changed, milliseconds since 1970 by the node's own clock; for display only.</param>
-    public sealed record ServerVerdict(
+    /// <param name="Check">The code of the last probe, HAProxy's check_status.</param>
+    /// <param name="DurationMs">The duration of the last probe.</param>
+    /// <param name="SinceUnixMs">When the state last changed, in Unix milliseconds by the node's clock; for display only.</param>
+    public sealed record ServerHealth(
         string Server, string State, string Check, string Detail, double DurationMs, long SinceUnixMs)
     {
-        /// <summary>Host and port that it is about; null: a node that does not say.</summary>
+        /// <summary>The host and port that were checked. Null if the node does not report them.</summary>
         public string? Address { get; init; }
     }
 
-    /// <summary>What operators said of servers and frontends; receivers keep what is newer than theirs.</summary>
+    /// <summary>Operator overrides for servers and frontends. Receivers keep the entries that are newer than their own.</summary>
     public sealed record Overrides(ImmutableArray<TrafficOverride> Entries) : IClusterMessage;
 
     /// <summary>Bans, in the protocol of release 0.1. See <see cref="Replication.LegacyProtocol"/>.</summary>
     public sealed record Bans(ImmutableArray<Ban> Entries) : IClusterMessage
     {
-        /// <summary>Comes back in <see cref="BansTaken"/>.</summary>
+        /// <summary>Echoed in <see cref="BansTaken"/>.</summary>
         public long Number { get; init; }
     }
 
-    /// <summary>Answer to <see cref="Bans"/>.</summary>
+    /// <summary>Acknowledges <see cref="Bans"/>.</summary>
     public sealed record BansTaken(long Number) : IClusterMessage;
 
     /// <summary>Stick entries, in the protocol of release 0.1. See <see cref="Replication.LegacyProtocol"/>.</summary>
@@ -188,39 +194,39 @@ public static class ClusterMessages
     public sealed record StickBatch(string Backend, ImmutableArray<string> Servers, ImmutableArray<StickBinding> Entries) : IClusterMessage
     {
         /// <summary>Whether every entry names a server.</summary>
-        internal bool IsWhole => Entries.All(entry => entry.Server >= 0 && entry.Server < Servers.Length);
+        internal bool IsValid => Entries.All(entry => entry.Server >= 0 && entry.Server < Servers.Length);
     }
 
     /// <summary>One key and its server.</summary>
-    /// <param name="Server">Place in the list of servers.</param>
-    /// <param name="UsedUnixMs">When it was last noted, milliseconds since 1970 by the clock of the node that did.</param>
+    /// <param name="Server">An index into the list of servers.</param>
+    /// <param name="UsedUnixMs">When it was last used, in Unix milliseconds by the clock of the node that used it.</param>
     public sealed record StickBinding(string Key, int Server, long UsedUnixMs);
 
-    /// <summary>Asks a node for a piece of all its stick tables. Answered by <see cref="StickPiece"/>.</summary>
-    /// <param name="Attempt">Comes back with the answer.</param>
-    /// <param name="Backend">Tables before it have been had; empty: none.</param>
-    /// <param name="Place">In the table of <paramref name="Backend"/>.</param>
+    /// <summary>Requests one page of a node's stick tables. The reply is <see cref="StickPiece"/>.</summary>
+    /// <param name="Attempt">Echoed in the reply.</param>
+    /// <param name="Backend">The table to resume at; earlier tables have been received. Empty to start at the first.</param>
+    /// <param name="Place">The position in the table of <paramref name="Backend"/>.</param>
     public sealed record AskStick(long Attempt, string Backend, int Place) : IClusterMessage;
 
-    /// <summary>Answer to <see cref="AskStick"/>.</summary>
-    /// <param name="NextBackend">Where the rest is; with <paramref name="NextPlace"/> -1, this was the last piece.</param>
+    /// <summary>The reply to <see cref="AskStick"/>.</summary>
+    /// <param name="NextBackend">Where the next page starts. If <paramref name="NextPlace"/> is -1, this is the last page.</param>
     public sealed record StickPiece(long Attempt, ImmutableArray<StickBatch> Batches, string NextBackend, int NextPlace) : IClusterMessage
     {
         /// <summary>Whether every entry names a server.</summary>
-        internal bool IsWhole => Batches.All(batch => !batch.Servers.IsDefault && !batch.Entries.IsDefault
-            && batch.Servers.All(server => server is not null) && batch.Entries.All(entry => entry is not null) && batch.IsWhole);
+        internal bool IsValid => Batches.All(batch => !batch.Servers.IsDefault && !batch.Entries.IsDefault
+            && batch.Servers.All(server => server is not null) && batch.Entries.All(entry => entry is not null) && batch.IsValid);
     }
 
     /// <summary>The traffic of one backend through one node.</summary>
-    /// <param name="Backend">Empty: the entries are the node's frontends, as with <see cref="Overrides"/>.</param>
-    /// <param name="Servers">One that is missing has carried nothing.</param>
+    /// <param name="Backend">Empty if the entries are the node's frontends, as with <see cref="Overrides"/>.</param>
+    /// <param name="Servers">Servers without traffic are omitted.</param>
     public sealed record TrafficReport(
         string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerSessions> Servers)
     {
         /// <inheritdoc cref="HealthReport.Piece"/>
         public Piece Piece { get; init; }
 
-        /// <summary>When the node's process began to count, by its clock; tells its processes apart.</summary>
+        /// <summary>When the node's process started counting, by its clock. Distinguishes its processes.</summary>
         public long Began { get; init; }
     }
 
@@ -230,27 +236,30 @@ public static class ClusterMessages
     /// <param name="Total">Since the start of the node's process.</param>
     public sealed record ServerSessions(string Server, long Sessions, long Total)
     {
-        /// <summary>Sessions, and of a frontend in mode http requests, in the last second.</summary>
+        /// <summary>Sessions in the last second; requests for a frontend in mode http.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public long Rate { get; init; }
 
-        /// <summary>Sessions that wait for it.</summary>
+        /// <summary>Queued sessions.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public long Waiting { get; init; }
 
-        /// <summary>Average over the last ones, from request or connection to the server's answer, in milliseconds.</summary>
+        /// <summary>The recent average time from request or connection to the server's response, in milliseconds.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public long Latency { get; init; }
 
-        /// <summary>Of a frontend: it does not listen.</summary>
+        /// <summary>True for a frontend that is not listening.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsClosed { get; init; }
 
-        /// <summary>By <see cref="TrafficCount"/>, without the zeros at the end; null: there was no traffic, or the node is of an earlier version.</summary>
+        /// <summary>
+        /// Indexed by <see cref="TrafficCount"/>, without trailing zeros. Null if there was no traffic or the node is of an earlier
+        /// version.
+        /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<long>? Counts { get; init; }
 
-        /// <summary>Whether both say the same, of the counts too.</summary>
+        /// <summary>Compares all values, including the contents of the counts.</summary>
         public bool Equals(ServerSessions? other) => other is not null
             && (Server, Sessions, Total, Rate, Waiting, Latency, IsClosed) == (other.Server, other.Sessions, other.Total, other.Rate, other.Waiting, other.Latency, other.IsClosed)
             && (Counts ?? []).AsSpan().SequenceEqual((other.Counts ?? []).AsSpan());
@@ -267,8 +276,8 @@ public static class ClusterMessages
     /// <summary>Asks the planner of the leader to empty a node, or to let it have VIPs again.</summary>
     public sealed record DrainNode(string Node, bool Drain) : IClusterMessage;
 
-    /// <summary>Asks the guardian of a node, member of this cluster or not, for <see cref="ClusterHere"/>.</summary>
-    /// <param name="Asker">Address of the asking node, for its log.</param>
+    /// <summary>Asks the guardian of any node, member or not, for <see cref="ClusterHere"/>.</summary>
+    /// <param name="Asker">The address of the requesting node, for the log.</param>
     public sealed record AskCluster(string Asker) : IClusterMessage;
 
     /// <summary>The cluster that a node is a member of.</summary>
@@ -276,8 +285,8 @@ public static class ClusterMessages
     public sealed record ClusterHere(ImmutableArray<string> Members) : IClusterMessage;
 
     /// <summary>
-    /// Stands for bytes that this node cannot read: an unknown manifest or version, or a hostile size. Receivers ignore it; the event
-    /// stream has it, to be counted.
+    /// Replaces a message that this node cannot deserialize: an unknown manifest or version, or an excessive size. Receivers ignore it. It
+    /// is published on the event stream to be counted.
     /// </summary>
     public sealed record Unreadable(string Manifest) : INodeMessage;
 }

@@ -2,51 +2,55 @@ using System.Collections.Immutable;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>What happened, as nodes tell each other and operators read it.</summary>
+/// <summary>The events that nodes exchange and operators read.</summary>
 public static class EventMessages
 {
-    /// <summary>One thing that happened on a node.</summary>
-    /// <param name="Node">Where.</param>
-    /// <param name="Incarnation">Of that node; with <paramref name="Sequence"/> it tells events apart.</param>
-    /// <param name="Sequence">Grows with every event of the incarnation.</param>
-    /// <param name="UnixMs">When, milliseconds since 1970 by that node's clock.</param>
+    /// <summary>An event on a node.</summary>
+    /// <param name="Node">The node where it occurred.</param>
+    /// <param name="Incarnation">The node's incarnation. With <paramref name="Sequence"/>, it identifies the event.</param>
+    /// <param name="Sequence">Increases with every event of the incarnation.</param>
+    /// <param name="UnixMs">The time in Unix milliseconds, by that node's clock.</param>
     /// <param name="Kind">vip, track, server, warning, system, frontend, notify, plan, drain, pin, node or order.</param>
-    /// <param name="Subject">Name of the VIP, track, frontend or node, backend/server, epoch of the plan, or what another program took away.</param>
-    /// <param name="Text">What, and why.</param>
-    /// <param name="GapMs">Milliseconds for which nobody had been heard to own the VIP; -1: not measured.</param>
+    /// <param name="Subject">
+    /// The name of the VIP, track, frontend or node; backend/server; the plan's epoch; or the object that another program removed.
+    /// </param>
+    /// <param name="Text">What happened and why.</param>
+    /// <param name="GapMs">Milliseconds without a known owner of the VIP; -1 if not measured.</param>
     public sealed record NodeEvent(
         string Node, long Incarnation, long Sequence, long UnixMs, string Kind, string Subject, string Text, double GapMs);
 
-    /// <summary>A program that is told of changes has failed.</summary>
-    /// <param name="Subject">What had changed: "BACKEND/SERVER", or the name of a VIP.</param>
+    /// <summary>A notify program has failed.</summary>
+    /// <param name="Subject">The object that changed: "BACKEND/SERVER" or the name of a VIP.</param>
     public sealed record NotifyFailed(string Subject, string Text) : INodeMessage;
 
-    /// <summary>Something will go wrong unless somebody acts.</summary>
-    /// <param name="Subject">Name of the frontend, backend or node.</param>
-    public sealed record Warned(string Subject, string Text) : INodeMessage;
+    /// <summary>A condition that will cause a failure unless an operator acts.</summary>
+    /// <param name="Subject">The name of the frontend, backend or node.</param>
+    public sealed record WarningRaised(string Subject, string Text) : INodeMessage;
 
-    /// <summary>An operator had something done, and who that was.</summary>
-    /// <param name="Subject">Name of the VIP, node or frontend, "BACKEND/SERVER", or BACKEND for all of its servers; "session ID"; "ban".</param>
-    public sealed record Ordered(string Subject, string Text) : INodeMessage;
+    /// <summary>Records an operator's command and the operator's identity.</summary>
+    /// <param name="Subject">
+    /// The name of the VIP, node or frontend; "BACKEND/SERVER"; BACKEND for all of its servers; "session ID"; or "ban".
+    /// </param>
+    public sealed record CommandExecuted(string Subject, string Text) : INodeMessage;
 
-    /// <summary>Another program has taken away what this node had set in the system.</summary>
-    public sealed record TakenAway(string Subject, string Text) : INodeMessage;
+    /// <summary>Another program has removed kernel state that this node had set.</summary>
+    public sealed record KernelStateRemoved(string Subject, string Text) : INodeMessage;
 
     /// <summary>Events, in the protocol of release 0.1. See <see cref="Replication.LegacyProtocol"/>.</summary>
     public sealed record EventBatch(ImmutableArray<NodeEvent> Events) : IClusterMessage;
 
     /// <summary>Asks for <see cref="EventTable"/>.</summary>
-    /// <param name="Last">Most rows, the newest.</param>
-    /// <param name="Subject">Only events about this VIP, node or server; empty: all.</param>
-    /// <param name="After">Only events that this node learned of after that <see cref="EventTable.Cursor"/>; 0: all.</param>
+    /// <param name="Last">The maximum number of rows; the newest are returned.</param>
+    /// <param name="Subject">Only events about this VIP, node or server; empty for all.</param>
+    /// <param name="After">Only events that this node received after that <see cref="EventTable.Cursor"/>; 0 for all.</param>
     public sealed record GetEvents(int Last, string Subject, long After) : IEventQuery;
 
-    /// <summary>Answer to <see cref="GetEvents"/>, oldest first.</summary>
-    /// <param name="Cursor">To ask for what comes next.</param>
+    /// <summary>The reply to <see cref="GetEvents"/>, oldest first.</summary>
+    /// <param name="Cursor">Pass it in the next request to get only newer events.</param>
     public sealed record EventTable(ImmutableArray<EventRow> Rows, long Cursor) : INodeMessage;
 
     /// <summary>One event. The field names are the JSON keys of <c>pbm … events tail -o json</c>.</summary>
-    /// <param name="Time">UTC, ISO 8601 to the millisecond, by the clock of <paramref name="Node"/>.</param>
-    /// <param name="GapMs">As of <see cref="NodeEvent"/>; null: not measured.</param>
+    /// <param name="Time">UTC, ISO 8601 with milliseconds, by the clock of <paramref name="Node"/>.</param>
+    /// <param name="GapMs">As in <see cref="NodeEvent"/>; null if not measured.</param>
     public sealed record EventRow(string Time, string Node, string Kind, string Subject, string Text, double? GapMs);
 }

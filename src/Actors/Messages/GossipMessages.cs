@@ -2,30 +2,30 @@ using HaActors.Actors.Cluster;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>What the gossip actor is told on its own node.</summary>
+/// <summary>Node-local messages of the gossip actor.</summary>
 public static class GossipMessages
 {
-    /// <summary>The planner of this node has made a plan; it is to be in force everywhere.</summary>
+    /// <summary>This node's planner has made a plan, which all nodes should adopt.</summary>
     public sealed record PlanMade(Plan Plan) : INodeMessage;
 
-    /// <summary>A member is removed from the cluster.</summary>
+    /// <summary>A member was removed from the cluster.</summary>
     /// <param name="Address">Host and port.</param>
-    /// <param name="HasLeft">By its own wish; else the others have given it up.</param>
-    public sealed record NodeGone(string Node, string Address, bool HasLeft) : INodeMessage;
+    /// <param name="HasLeft">True if it left gracefully; false if it was downed.</param>
+    public sealed record NodeRemoved(string Node, string Address, bool HasLeft) : INodeMessage;
 
     /// <summary>
-    /// A connection of a peer has ended without a word, as those of a killed process do. Published on the event stream, tens of milliseconds before Akka tells
-    /// of it on a busy machine.
+    /// A peer's connection closed abruptly, as when its process is killed. Published on the event stream, tens of milliseconds before Akka
+    /// reports it on a busy machine.
     /// </summary>
-    /// <param name="Host">As Akka's addresses have it.</param>
+    /// <param name="Host">The host as it appears in Akka addresses.</param>
     public sealed record ConnectionLost(string Host) : INodeMessage;
 
-    /// <summary>A picture that says as much as the one before, but for what operators alone look at: counts, durations and when each node was heard.</summary>
-    public sealed record QuietPicture(ClusterPicture Picture) : INodeMessage;
+    /// <summary>A snapshot that differs from the previous one only in values for display: counters, durations and report times.</summary>
+    public sealed record UnchangedSnapshot(ClusterSnapshot Snapshot) : INodeMessage;
 
-    /// <summary>The node is about to stop: from now on it asks for no VIPs.</summary>
-    public sealed class NodeStops : INodeMessage
+    /// <summary>The node is about to stop and should get no more VIPs.</summary>
+    public sealed class NodeStopping : INodeMessage
     {
-        public static readonly NodeStops Instance = new();
+        public static readonly NodeStopping Instance = new();
     }
 }

@@ -3,7 +3,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>What an actor says that works for one backend.</summary>
+/// <summary>A message from an actor that serves one backend.</summary>
 public interface IBackendMessage : INodeMessage
 {
     string Backend { get; }
@@ -12,20 +12,20 @@ public interface IBackendMessage : INodeMessage
 /// <summary>The steps of a reload that changes some backends and nothing else, between the guardian and the children that outlive it.</summary>
 public static class ReloadMessages
 {
-    /// <summary>Ends the actors of these backends; answered by <see cref="BackendsEnded"/>.</summary>
-    public sealed record EndBackends(ImmutableHashSet<string> Backends) : INodeMessage;
+    /// <summary>Stops the actors of these backends. The reply is <see cref="BackendsStopped"/>.</summary>
+    public sealed record StopBackends(ImmutableHashSet<string> Backends) : INodeMessage;
 
-    /// <summary>Nothing more will come from those actors.</summary>
-    public sealed record BackendsEnded : INodeMessage
+    /// <summary>Those actors have stopped and will send no more messages.</summary>
+    public sealed record BackendsStopped : INodeMessage
     {
-        public static readonly BackendsEnded Instance = new();
+        public static readonly BackendsStopped Instance = new();
     }
 
-    /// <summary>Other settings are in force.</summary>
-    /// <param name="Changed">The backends that differ, those that are new or gone included.</param>
+    /// <summary>New settings are active.</summary>
+    /// <param name="Changed">The backends that differ, including added and removed ones.</param>
     public sealed record BackendsReplaced(ServiceSettings Next, ImmutableHashSet<string> Changed) : INodeMessage
     {
-        /// <summary>The backends whose actors begin now.</summary>
-        public IEnumerable<BackendSettings> Fresh => Next.Backends.Where(backend => Changed.Contains(backend.Name));
+        /// <summary>The backends whose actors start now.</summary>
+        public IEnumerable<BackendSettings> BackendsToStart => Next.Backends.Where(backend => Changed.Contains(backend.Name));
     }
 }

@@ -2,24 +2,24 @@ using System.Collections.Immutable;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>What the spread actor tells upwards on its node.</summary>
+/// <summary>Messages from the spread actor to its parent.</summary>
 public static class SpreadMessages
 {
-    /// <summary>The other nodes are to hear anew where this one takes packets to spread VIPs.</summary>
-    public sealed class SeatsChanged : INodeMessage
+    /// <summary>The peers need a new report of where this node receives packets for spread VIPs.</summary>
+    public sealed class SpreadMembersChanged : INodeMessage
     {
-        public static readonly SeatsChanged Instance = new();
+        public static readonly SpreadMembersChanged Instance = new();
     }
 
-    /// <summary>Who serves a spread VIP now.</summary>
+    /// <summary>The nodes that currently serve a spread VIP.</summary>
     /// <param name="Shares">In name order.</param>
-    public sealed record SlotsDealt(string Vip, ImmutableArray<SlotShare> Shares) : INodeMessage;
+    public sealed record SlotsAssigned(string Vip, ImmutableArray<SlotShare> Shares) : INodeMessage;
 
-    /// <summary>One node of the cluster.</summary>
-    /// <param name="Fault">Why it has no slot, in words that follow its name; null: it takes part.</param>
+    /// <summary>One node's share of the slots.</summary>
+    /// <param name="Fault">Why the node has no slots, as text to follow its name. Null if it participates.</param>
     public sealed record SlotShare(string Node, int Slots, string? Fault)
     {
-        /// <summary>Open ones of the node, as it has reported them.</summary>
+        /// <summary>The node's open connections, as it has reported them.</summary>
         public int Connections { get; init; }
     }
 }

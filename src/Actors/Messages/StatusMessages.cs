@@ -4,7 +4,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>What status is computed from, and the result.</summary>
+/// <summary>The inputs and the result of the status computation.</summary>
 public static class StatusMessages
 {
     /// <summary>A <see cref="Problem"/> in the report of the node that has it.</summary>
@@ -13,11 +13,11 @@ public static class StatusMessages
     public sealed record ReportedProblem(string Kind, string Subject, bool IsBad, string Text, long SinceUnixMs);
 
     /// <summary>The part of a node's <see cref="WireView"/> that its peers need.</summary>
-    /// <param name="Addresses">From which it sends heartbeats.</param>
-    /// <param name="Silent">From which it receives no heartbeats any more.</param>
-    /// <param name="Lossy">From which it receives heartbeats with gaps.</param>
+    /// <param name="Addresses">The source addresses of its heartbeats.</param>
+    /// <param name="Silent">Addresses from which it no longer receives heartbeats.</param>
+    /// <param name="Lossy">Addresses from which it receives heartbeats with gaps.</param>
     public sealed record WireReport(
-        ImmutableArray<string> Addresses, ImmutableArray<string> Silent, ImmutableArray<string> Lossy, ImmutableArray<Rival> Rivals)
+        ImmutableArray<string> Addresses, ImmutableArray<string> Silent, ImmutableArray<string> Lossy, ImmutableArray<ConflictingHost> Rivals)
     {
         /// <summary>Compares the contents of the lists.</summary>
         public bool Equals(WireReport? other) => other is not null && Addresses.SequenceEqual(other.Addresses) && Silent.SequenceEqual(other.Silent)
@@ -28,7 +28,7 @@ public static class StatusMessages
 
     /// <summary>A host that claims a VIP of the reporting node.</summary>
     /// <param name="Address">IP or MAC address.</param>
-    public sealed record Rival(string Vip, string Address);
+    public sealed record ConflictingHost(string Vip, string Address);
 
     /// <summary>Asks a peer for <see cref="ConfigKeys"/>. A peer whose configuration has another hash does not reply.</summary>
     public sealed record GetConfigKeys(string Hash, int Offset) : IClusterMessage;
@@ -51,10 +51,10 @@ public static class StatusMessages
     /// <param name="Since">UTC, ISO 8601 to the millisecond; empty: not known.</param>
     public sealed record ProblemRow(string Kind, ProblemSeverity Severity, string Text, string Since)
     {
-        /// <summary>The nodes that it is about.</summary>
+        /// <summary>The affected nodes.</summary>
         public ImmutableArray<string> Nodes { get; init; } = [];
 
-        /// <summary>The VIPs that it keeps from counting as served.</summary>
+        /// <summary>The VIPs that do not count as served because of the problem.</summary>
         public ImmutableArray<string> Vips { get; init; } = [];
     }
 }

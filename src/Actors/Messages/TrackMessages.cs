@@ -2,9 +2,9 @@ using HaActors.Net.Tracking;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>What is said of tracks on one node.</summary>
+/// <summary>Node-local messages about tracks.</summary>
 public static class TrackMessages
 {
-    /// <summary>A track's state, at first and at every change.</summary>
+    /// <summary>A track's state, sent initially and on every change.</summary>
     public sealed record TrackChanged(TrackState State) : INodeMessage;
 }

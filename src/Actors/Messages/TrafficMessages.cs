@@ -4,51 +4,53 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Actors.Messages;
 
-/// <summary>What is said between the traffic supervisor, the listeners, the connection handlers and the guardian of one node.</summary>
+/// <summary>Messages between the traffic supervisor, the listeners, the connection handlers and the guardian of one node.</summary>
 public static class TrafficMessages
 {
-    /// <summary>A listener's outcome: null if its frontend is open, else one sentence that says why not.</summary>
+    /// <summary>A listener's outcome. The failure is null if its frontend is open, and otherwise one sentence with the reason.</summary>
     public sealed record ListenerResult(string Frontend, string? Failure) : INodeMessage;
 
-    /// <summary>A frontend that should be open cannot be, or is again.</summary>
-    public sealed record FrontendRemarked(string Frontend, string Text) : INodeMessage;
+    /// <summary>A frontend cannot be opened, or has recovered from that.</summary>
+    public sealed record FrontendWarning(string Frontend, string Text) : INodeMessage;
 
-    /// <summary>A client is to be turned away for a time, on all nodes.</summary>
+    /// <summary>Requests a temporary ban of a client on all nodes.</summary>
     public sealed record BanClient(IPNetwork Network, TimeSpan Time, string Cause) : INodeMessage;
 
-    /// <summary>All listeners have tried; holds the sentences of those that failed.</summary>
+    /// <summary>All listeners have tried to open. Holds the messages of those that failed.</summary>
     public sealed record ListenersReady(ImmutableArray<string> Failures) : INodeMessage;
 
-    /// <summary>Closes every frontend; open sessions go on.</summary>
+    /// <summary>Closes every frontend. Open sessions continue.</summary>
     public sealed record StopAccepting : INodeMessage
     {
         public static readonly StopAccepting Instance = new();
     }
 
-    /// <summary>Waits until no session is open, ends those that outlast the limit, then answers <see cref="SessionsDrained"/>.</summary>
+    /// <summary>
+    /// Waits for all sessions to close, kills those that remain at the timeout, then replies with <see cref="SessionsDrained"/>.
+    /// </summary>
     public sealed record DrainSessions(TimeSpan Limit) : INodeMessage;
 
-    /// <summary>Answer to <see cref="DrainSessions"/>.</summary>
-    /// <param name="Killed">Sessions that were ended at the limit.</param>
+    /// <summary>The reply to <see cref="DrainSessions"/>.</summary>
+    /// <param name="Killed">Sessions that were killed at the timeout.</param>
     public sealed record SessionsDrained(long Killed) : INodeMessage;
 
     /// <summary>One reading of the counters of one backend's servers.</summary>
     /// <param name="Timestamp"><see cref="TimeProvider.GetTimestamp"/> of the reading.</param>
     public sealed record CountersRead(ImmutableArray<ServerCounters> Servers, long Timestamp) : INodeMessage;
 
-    /// <summary>All traffic of this node's frontends; told upwards after each reading.</summary>
-    /// <param name="Sessions">Open now.</param>
-    /// <param name="BytesIn">From clients, since start.</param>
+    /// <summary>The total traffic of this node's frontends, sent to the parent after each reading.</summary>
+    /// <param name="Sessions">Currently open sessions.</param>
+    /// <param name="BytesIn">Bytes from clients since startup.</param>
     public sealed record NodeTraffic(long Sessions, long BytesIn, long BytesOut) : INodeMessage;
 
     /// <summary>The newest report of every node on every backend, its own included.</summary>
-    /// <param name="Before">See <see cref="Traffic.SessionBook.Before"/>.</param>
+    /// <param name="Before">See <see cref="Traffic.ClusterTrafficTotals.Before"/>.</param>
     public sealed record ClusterTraffic(
         ImmutableArray<ClusterMessages.TrafficReport> Reports, ImmutableDictionary<(string Node, string Backend, string Server), long> Before) : INodeMessage
     {
         public static readonly ClusterTraffic None = new([], ImmutableDictionary<(string Node, string Backend, string Server), long>.Empty);
 
-        /// <summary>See <see cref="Traffic.SessionBook.CountsBefore"/>.</summary>
+        /// <summary>See <see cref="Traffic.ClusterTrafficTotals.CountsBefore"/>.</summary>
         public ImmutableDictionary<(string Node, string Backend, string Server), ImmutableArray<long>> CountsBefore { get; init; } =
             ImmutableDictionary<(string Node, string Backend, string Server), ImmutableArray<long>>.Empty;
     }
@@ -56,7 +58,7 @@ public static class TrafficMessages
     /// <summary>One reading of all counters.</summary>
     public sealed record AllCountersRead(DataPlaneCounters Counters) : INodeMessage;
 
-    /// <summary>What a connection handler makes of its readings; told upwards after each.</summary>
+    /// <summary>A backend's session counts, sent by its connection handler to the parent after each reading.</summary>
     public sealed record BackendTraffic(string Backend, ImmutableArray<ServerTraffic> Servers) : IBackendMessage;
 
     /// <summary>Sessions of one server through this node.</summary>

@@ -13,7 +13,7 @@ public sealed class CatalogHistory(TimeProvider time)
     /// <summary>How long an operator has to roll a new frontend, backend or address out before the nodes without it lose VIPs.</summary>
     public static readonly TimeSpan RolloutTime = TimeSpan.FromMinutes(5);
 
-    // A report with the catalog and its recent keys must stay below ClusterMessageSerializer.LargestBody. 1000 VIPs need about 200 kB.
+    // A report with the catalog and its recent keys must stay below ClusterMessageSerializer.MaxBodyBytes. 1000 VIPs need about 200 kB.
     private const int MaxBytes = 300_000;
 
     private readonly Lock _lock = new();
@@ -23,15 +23,17 @@ public sealed class CatalogHistory(TimeProvider time)
     private Dictionary<string, long> _addedAt = [];
     private (string? Hash, ServiceCatalog Catalog) _current = (null, new ServiceCatalog([], []));
 
-    /// <summary>The catalog and its hash. Null: it is too large to send, so the other nodes assume that this node lacks nothing.</summary>
-    /// <param name="failedFrontends">Those that cannot listen.</param>
+    /// <summary>
+    /// Returns the catalog and its hash, or null if it is too large to send. The other nodes then assume that this node lacks nothing.
+    /// </summary>
+    /// <param name="failedFrontends">The frontends that cannot listen.</param>
     public (string Hash, ServiceCatalog Catalog)? Update(ServiceSettings settings, ImmutableArray<string> failedFrontends)
     {
         lock (_lock)
         {
             var isNew = !ReferenceEquals(settings, _settings);
             if (isNew)
-                NoteAdditions(settings);
+                RecordAdditions(settings);
             if (isNew || !failedFrontends.SequenceEqual(_failed))
             {
                 var catalog = ServiceCatalog.Of(settings, frontend => !failedFrontends.Contains(frontend));
@@ -45,7 +47,7 @@ public sealed class CatalogHistory(TimeProvider time)
         }
     }
 
-    private void NoteAdditions(ServiceSettings settings)
+    private void RecordAdditions(ServiceSettings settings)
     {
         var keys = ServiceCatalog.Of(settings, _ => true).Keys().ToHashSet();
         var added = _settings is null ? [] : keys.Except(_keys).Select(key => KeyValuePair.Create(key, time.GetTimestamp()));

@@ -22,7 +22,7 @@ internal sealed class ConfigComparison
 
     private readonly Dictionary<string, Download> _downloads = [];
 
-    /// <summary>The reply to a peer; null: this node has another configuration by now.</summary>
+    /// <summary>Returns the reply to a peer, or null if this node's configuration has changed since the request.</summary>
     public static StatusMessages.ConfigKeys? Page(ConfigFingerprint? own, StatusMessages.GetConfigKeys request) => own?.Hash == request.Hash
         ? new StatusMessages.ConfigKeys(own.Hash, request.Offset, own.Keys.Length, [.. own.Keys.Skip(request.Offset).Take(KeysPerPage)])
         : null;
@@ -42,9 +42,9 @@ internal sealed class ConfigComparison
     }
 
     /// <summary>Forgets configurations that no node has any more, and returns the requests for those that are incomplete.</summary>
-    public List<(string Node, StatusMessages.GetConfigKeys Request)> Update(Observation seen)
+    public List<(string Node, StatusMessages.GetConfigKeys Request)> Update(Observation observation)
     {
-        var others = Others(seen).ToList();
+        var others = Others(observation).ToList();
         foreach (var hash in _downloads.Keys.Except(others.Select(same => same.Key)).ToList())
             _downloads.Remove(hash);
         foreach (var same in others)
@@ -54,7 +54,9 @@ internal sealed class ConfigComparison
             .Select(same => (same.First(), new StatusMessages.GetConfigKeys(same.Key, _downloads[same.Key].Keys.Count)))];
     }
 
-    /// <summary>Stores a page and returns the request for the next one; null: there is none, or the page was a duplicate.</summary>
+    /// <summary>
+    /// Stores a page and returns the request for the next one. Returns null if there is none or the page was a duplicate.
+    /// </summary>
     public StatusMessages.GetConfigKeys? Add(StatusMessages.ConfigKeys page)
     {
         if (!_downloads.TryGetValue(page.Hash, out var download) || download.IsComplete || page.Offset != download.Keys.Count)
@@ -66,10 +68,10 @@ internal sealed class ConfigComparison
     }
 
     /// <summary>One row for each configuration that differs from this node's.</summary>
-    public IEnumerable<StatusMessages.ProblemRow> Rows(Observation seen) =>
-        from same in Others(seen)
-        let own = seen.Settings.Fingerprint!
-        let ours = seen.CurrentReports.Where(report => report.ConfigHash == own.Hash).Select(report => report.Node).Union([seen.Self])
+    public IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation) =>
+        from same in Others(observation)
+        let own = observation.Settings.Fingerprint!
+        let ours = observation.CurrentReports.Where(report => report.ConfigHash == own.Hash).Select(report => report.Node).Union([observation.Self])
         let keys = _downloads.GetValueOrDefault(same.Key)?.DifferencesFrom(own) ?? []
         select new StatusMessages.ProblemRow(
             "config-differs",
@@ -82,9 +84,9 @@ internal sealed class ConfigComparison
         };
 
     /// <summary>The nodes with another configuration, by its hash.</summary>
-    private static IEnumerable<IGrouping<string, string>> Others(Observation seen) =>
-        from report in seen.CurrentReports
-        where report.Node != seen.Self && report.ConfigHash is not null && seen.Settings.Fingerprint is { } own && report.ConfigHash != own.Hash
+    private static IEnumerable<IGrouping<string, string>> Others(Observation observation) =>
+        from report in observation.CurrentReports
+        where report.Node != observation.Self && report.ConfigHash is not null && observation.Settings.Fingerprint is { } own && report.ConfigHash != own.Hash
         group report.Node by report.ConfigHash!;
 
     private sealed class Download

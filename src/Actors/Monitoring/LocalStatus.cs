@@ -6,7 +6,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
 
-/// <summary>What this process observes by itself and adds to its reports. All parts outlive reloads and actor systems.</summary>
+/// <summary>The local observations that this process adds to its reports. All parts outlive reloads and actor systems.</summary>
 public sealed record LocalStatus(NodeProblems Problems, WireMonitor Wire, CatalogHistory Catalog, MembershipClock Membership)
 {
     /// <summary>The kind of problem whose subject is a frontend that cannot listen.</summary>
@@ -29,7 +29,7 @@ public sealed record LocalStatus(NodeProblems Problems, WireMonitor Wire, Catalo
     }
 
     /// <summary>Adds the observations to a report of this node.</summary>
-    public ClusterMessages.NodeReport AddTo(ClusterMessages.NodeReport report, ServiceSettings settings, ClusterPicture picture)
+    public ClusterMessages.NodeReport AddTo(ClusterMessages.NodeReport report, ServiceSettings settings, ClusterSnapshot snapshot)
     {
         var (problems, wire) = (Problems.Current, Wire.Current);
         var catalog = Catalog.Update(settings, [.. problems.Where(problem => problem.Kind == ListenProblem).Select(problem => problem.Subject)]);
@@ -40,19 +40,19 @@ public sealed record LocalStatus(NodeProblems Problems, WireMonitor Wire, Catalo
                 wire.OwnAddresses,
                 Peers(HeartbeatReception.Silent),
                 Peers(HeartbeatReception.Lossy),
-                [.. wire.Rivals.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => new StatusMessages.Rival(pair.Key, pair.Value))]),
+                [.. wire.Rivals.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => new StatusMessages.ConflictingHost(pair.Key, pair.Value))]),
             ConfigHash = settings.Fingerprint?.Hash,
             CatalogHash = catalog?.Hash,
-            Catalog = catalog is { } own && MayDiffer(report.Node, own.Hash, picture) ? own.Catalog : null,
+            Catalog = catalog is { } own && MayDiffer(report.Node, own.Hash, snapshot) ? own.Catalog : null,
         };
 
         ImmutableArray<string> Peers(HeartbeatReception reception) =>
             [.. wire.Peers.Where(peer => peer.Reception == reception).Select(peer => peer.Addresses[0])];
     }
 
-    // A node that joins sends its catalog unasked, so that the first plan with it is already right.
-    private static bool MayDiffer(string self, string hash, ClusterPicture picture) =>
-        !picture.View.SelfIsUp
-        || picture.View.Nodes.Values.Any(node => node.Name != self && node.Reachable && !picture.HasReported(node))
-        || picture.Reports.Values.Any(report => report.Node != self && report.CatalogHash is { } other && other != hash);
+    // A joining node always sends its catalog, so that the first plan that includes it is correct.
+    private static bool MayDiffer(string self, string hash, ClusterSnapshot snapshot) =>
+        !snapshot.View.SelfIsUp
+        || snapshot.View.Nodes.Values.Any(node => node.Name != self && node.Reachable && !snapshot.HasReported(node))
+        || snapshot.Reports.Values.Any(report => report.Node != self && report.CatalogHash is { } other && other != hash);
 }

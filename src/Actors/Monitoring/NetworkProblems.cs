@@ -3,29 +3,31 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
 
-/// <summary>Compares heartbeats with cluster membership, which tells a dead node, a lossy network and a blocked cluster port apart. Pure.</summary>
+/// <summary>
+/// Compares heartbeats with cluster membership to distinguish a dead node, a lossy network and a blocked cluster port. Pure.
+/// </summary>
 internal static class NetworkProblems
 {
     /// <summary>How long a node that starts or reloads may take to join before that is a problem.</summary>
     private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(3);
 
     /// <param name="timeOutside">See <see cref="MembershipClock.TimeOutside"/>.</param>
-    public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation seen, TimeSpan timeOutside) =>
+    public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation, TimeSpan timeOutside) =>
     [
-        .. BlockedPorts(seen, timeOutside),
-        .. Outside(seen, timeOutside),
-        .. Heartbeats(seen, "no-heartbeats", wire => wire.Silent, (node, observers) =>
+        .. BlockedPorts(observation, timeOutside),
+        .. Outside(observation, timeOutside),
+        .. Heartbeats(observation, "no-heartbeats", wire => wire.Silent, (node, observers) =>
             $"no heartbeats from {node} arrive at {observers}. It is dead, stalled or cut off."),
-        .. Heartbeats(seen, "packet-loss", wire => wire.Lossy, (node, observers) =>
+        .. Heartbeats(observation, "packet-loss", wire => wire.Lossy, (node, observers) =>
             $"heartbeats from {node} to {observers} are being lost. Check the network between them."),
     ];
 
-    private static IEnumerable<StatusMessages.ProblemRow> BlockedPorts(Observation seen, TimeSpan timeOutside)
+    private static IEnumerable<StatusMessages.ProblemRow> BlockedPorts(Observation observation, TimeSpan timeOutside)
     {
-        var view = seen.Picture.View;
-        var alive = seen.Wire.Peers.Where(peer => !peer.IsSilent && seen.Time.GetElapsedTime(peer.Since) >= JoinTime).Select(seen.NameOf).OfType<string>();
+        var view = observation.Snapshot.View;
+        var alive = observation.Wire.Peers.Where(peer => !peer.IsSilent && observation.Time.GetElapsedTime(peer.Since) >= JoinTime).Select(observation.NameOf).OfType<string>();
         return from node in alive.Distinct().Order(StringComparer.Ordinal)
-               where view.Nodes.ContainsKey(node) ? !seen.Picture.IsHeard(node) : view.SelfIsUp || timeOutside >= JoinTime
+               where view.Nodes.ContainsKey(node) ? !observation.Snapshot.HasCurrentReport(node) : view.SelfIsUp || timeOutside >= JoinTime
                select Row(
                    "cluster-port",
                    node,
@@ -34,28 +36,28 @@ internal static class NetworkProblems
     }
 
     // Without peers on the wire or in the cluster, this node may be one of several owners of everything.
-    private static IEnumerable<StatusMessages.ProblemRow> Outside(Observation seen, TimeSpan timeOutside)
+    private static IEnumerable<StatusMessages.ProblemRow> Outside(Observation observation, TimeSpan timeOutside)
     {
-        var isCutOff = seen.Wire.Peers.Any(peer => peer.IsSilent && seen.NameOf(peer) is not null);
-        if (!seen.Picture.View.SelfIsUp && !seen.Picture.IsStopping(seen.Self) && (timeOutside >= JoinTime || isCutOff))
-            yield return Row("not-a-member", seen.Self, $"{seen.Self} is not a member of a cluster, so it does not know the state of the other nodes.");
+        var isCutOff = observation.Wire.Peers.Any(peer => peer.IsSilent && observation.NameOf(peer) is not null);
+        if (!observation.Snapshot.View.SelfIsUp && !observation.Snapshot.IsStopping(observation.Self) && (timeOutside >= JoinTime || isCutOff))
+            yield return Row("not-a-member", observation.Self, $"{observation.Self} is not a member of a cluster, so it does not know the state of the other nodes.");
     }
 
     private static IEnumerable<StatusMessages.ProblemRow> Heartbeats(
-        Observation seen, string kind, Func<StatusMessages.WireReport, IEnumerable<string>> senders, Func<string, string, string> text) =>
-        from report in seen.CurrentReports
+        Observation observation, string kind, Func<StatusMessages.WireReport, IEnumerable<string>> senders, Func<string, string, string> text) =>
+        from report in observation.CurrentReports
         where report.Observed is not null
         from address in senders(report.Observed!)
-        let node = seen.NodeAt(address)
-        where node is not null && IsExpectedToSend(node, address, seen)
+        let node = observation.NodeAt(address)
+        where node is not null && IsExpectedToSend(node, address, observation)
         group report.Node by node into observers
         select Row(kind, observers.Key, text(observers.Key, NameList.Of(observers)));
 
     // A node stops its heartbeats when it takes part in no election. One of an earlier version does not report that.
-    private static bool IsExpectedToSend(string node, string address, Observation seen) =>
-        seen.Picture.View.Nodes.ContainsKey(node) && !seen.Picture.IsStopping(node)
-        && (seen.Picture.Reports.GetValueOrDefault(node)?.Observed?.Addresses.Contains(address)
-            ?? seen.Picture.Plan.Rankings.Values.Any(ranking => ranking.Nodes.Contains(node)));
+    private static bool IsExpectedToSend(string node, string address, Observation observation) =>
+        observation.Snapshot.View.Nodes.ContainsKey(node) && !observation.Snapshot.IsStopping(node)
+        && (observation.Snapshot.Reports.GetValueOrDefault(node)?.Observed?.Addresses.Contains(address)
+            ?? observation.Snapshot.Plan.Rankings.Values.Any(ranking => ranking.Nodes.Contains(node)));
 
     private static StatusMessages.ProblemRow Row(string kind, string node, string text) => new(kind, ProblemSeverity.Warning, text, "") { Nodes = [node] };
 }

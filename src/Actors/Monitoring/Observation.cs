@@ -5,19 +5,19 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
 
-/// <summary>What a node knows at one moment from the cluster port and from the wire, and how the two relate.</summary>
-internal sealed record Observation(ServiceSettings Settings, ClusterPicture Picture, WireView Wire, TimeProvider Time)
+/// <summary>Combines a node's current information from the cluster port with its observations on the wire.</summary>
+internal sealed record Observation(ServiceSettings Settings, ClusterSnapshot Snapshot, WireView Wire, TimeProvider Time)
 {
     public string Self => Settings.Node.Name;
 
-    /// <summary>This node's report, and those of the members that it receives now.</summary>
-    public IEnumerable<ClusterMessages.NodeReport> CurrentReports => Picture.Reports.Values.Where(report => report.Node == Self || Picture.IsHeard(report.Node));
+    /// <summary>This node's report and the current reports of the reachable members.</summary>
+    public IEnumerable<ClusterMessages.NodeReport> CurrentReports => Snapshot.Reports.Values.Where(report => report.Node == Self || Snapshot.HasCurrentReport(report.Node));
 
-    /// <summary>The present or former member that has an address; null: none.</summary>
+    /// <summary>Returns the current or former member that has an address, or null.</summary>
     public string? NodeAt(string address) =>
-        Picture.Reports.Values.Concat(Picture.LastReports.Values).FirstOrDefault(report => report.Observed?.Addresses.Contains(address) == true)?.Node
-        ?? Picture.View.OnlyAt(address)?.Name
-        ?? Picture.Absent.Entries.Values.FirstOrDefault(absent => IsOnHost(absent.Address, address))?.Node;
+        Snapshot.Reports.Values.Concat(Snapshot.LastReports.Values).FirstOrDefault(report => report.Observed?.Addresses.Contains(address) == true)?.Node
+        ?? Snapshot.View.SingleNodeAt(address)?.Name
+        ?? Snapshot.Absent.Entries.Values.FirstOrDefault(absent => IsOnHost(absent.Address, address))?.Node;
 
     /// <summary>The name of a peer, or its address if it is only known as a seed. Null: it may belong to another cluster of the same name.</summary>
     public string? NameOf(WirePeer peer) => peer.Addresses.Select(NodeAt).FirstOrDefault(name => name is not null)
@@ -26,7 +26,7 @@ internal sealed record Observation(ServiceSettings Settings, ClusterPicture Pict
     /// <summary>The node of this site that sends from an address; null: the address belongs to another router.</summary>
     public string? SenderAt(string address) => Wire.Peers.FirstOrDefault(peer => peer.Addresses.Contains(address)) is { } peer
         ? NameOf(peer)
-        : NodeAt(address) is { } node && Picture.View.Nodes.ContainsKey(node) ? node : null;
+        : NodeAt(address) is { } node && Snapshot.View.Nodes.ContainsKey(node) ? node : null;
 
     /// <summary>The node's entries in <see cref="WireView.Peers"/>, one per interface.</summary>
     public IEnumerable<WirePeer> PeersOf(string node) => Wire.Peers.Where(peer => NameOf(peer) == node);

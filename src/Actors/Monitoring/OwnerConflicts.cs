@@ -5,7 +5,9 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
 
-/// <summary>Detects VIPs with more than one owner, from the nodes' reports and from the rivals that owners observe. Belongs to one actor.</summary>
+/// <summary>
+/// Detects VIPs with more than one owner, from the nodes' reports and the address conflicts that owners observe. Owned by one actor.
+/// </summary>
 internal sealed class OwnerConflicts
 {
     // A planned move has two owners for a moment, and their reports do not arrive together.
@@ -16,26 +18,26 @@ internal sealed class OwnerConflicts
 
     private Dictionary<string, long> _since = [];
 
-    /// <summary>Notes when each conflict began. Call it with every picture.</summary>
-    /// <param name="now"><see cref="TimeProvider.GetTimestamp"/>.</param>
-    public void Update(ClusterPicture picture, long now) => _since = picture.Reports.Values.SelectMany(report => report.Owned).CountBy(owned => owned.Vip)
+    /// <summary>Records when each conflict began. Call it with every snapshot.</summary>
+    /// <param name="now">A value of <see cref="TimeProvider.GetTimestamp"/>.</param>
+    public void Update(ClusterSnapshot snapshot, long now) => _since = snapshot.Reports.Values.SelectMany(report => report.Owned).CountBy(owned => owned.Vip)
         .Where(claims => claims.Value > 1)
-        .Where(claims => picture.Reports.Values.Count(report => !picture.Stale.Contains(report.Node) && Owns(report, claims.Key)) > 1)
+        .Where(claims => snapshot.Reports.Values.Count(report => !snapshot.Stale.Contains(report.Node) && Owns(report, claims.Key)) > 1)
         .ToDictionary(claims => claims.Key, claims => _since.GetValueOrDefault(claims.Key, now));
 
     /// <summary>One row for each set of owners.</summary>
-    public IEnumerable<StatusMessages.ProblemRow> Rows(Observation seen)
+    public IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation)
     {
-        var reports = seen.CurrentReports.Where(report => IsFresh(report.Node, seen)).ToList();
+        var reports = observation.CurrentReports.Where(report => IsFresh(report.Node, observation)).ToList();
         var reported = from conflict in _since
-                       where seen.Time.GetElapsedTime(conflict.Value) >= Grace
+                       where observation.Time.GetElapsedTime(conflict.Value) >= Grace
                        from report in reports
                        where Owns(report, conflict.Key)
                        select (Vip: conflict.Key, Owner: report.Node);
         var observed = from report in reports
-                       from rival in report.Observed?.Rivals ?? []
-                       from owner in new[] { report.Node, seen.SenderAt(rival.Address) ?? seen.NodeAt(rival.Address) ?? rival.Address }
-                       select (rival.Vip, Owner: owner);
+                       from conflictingHost in report.Observed?.Rivals ?? []
+                       from owner in new[] { report.Node, observation.SenderAt(conflictingHost.Address) ?? observation.NodeAt(conflictingHost.Address) ?? conflictingHost.Address }
+                       select (conflictingHost.Vip, Owner: owner);
         return from claim in reported.Concat(observed).Distinct().OrderBy(claim => claim.Vip, StringComparer.Ordinal)
                group claim.Owner by claim.Vip into vip
                where vip.Count() > 1
@@ -47,7 +49,7 @@ internal sealed class OwnerConflicts
                    $"several owners of {NameList.Of(same)}: {NameList.Of(owners)}. Check that they receive each other's advertisements.",
                    "")
                {
-                   Nodes = [.. owners.Where(seen.Picture.Reports.ContainsKey)],
+                   Nodes = [.. owners.Where(observation.Snapshot.Reports.ContainsKey)],
                    Vips = [.. same],
                };
     }
@@ -55,7 +57,7 @@ internal sealed class OwnerConflicts
     private static bool Owns(ClusterMessages.NodeReport report, string vip) => report.Owned.Any(owned => owned.Vip == vip);
 
     // A node that has just died still claims its VIPs in its last report.
-    private static bool IsFresh(string node, Observation seen) => node == seen.Self
-        || (seen.Picture.HeardAt.TryGetValue(node, out var receivedAt) && seen.Time.GetElapsedTime(receivedAt) < MaxReportAge
-            && !seen.PeersOf(node).Any(peer => peer.IsSilent && peer.Since > receivedAt));
+    private static bool IsFresh(string node, Observation observation) => node == observation.Self
+        || (observation.Snapshot.ReceivedAt.TryGetValue(node, out var receivedAt) && observation.Time.GetElapsedTime(receivedAt) < MaxReportAge
+            && !observation.PeersOf(node).Any(peer => peer.IsSilent && peer.Since > receivedAt));
 }

@@ -8,15 +8,15 @@ namespace HaActors.Actors.Monitoring;
 /// <summary>Finds VIPs whose owner is outside the cluster or cannot serve them, and nodes that cannot take a VIP over. Pure.</summary>
 internal static class OwnerProblems
 {
-    public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation seen) =>
-        Foreign(seen).Concat(Incomplete(seen)).Concat(WithoutServers(seen)).Concat(Idle(seen));
+    public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation) =>
+        Foreign(observation).Concat(Incomplete(observation)).Concat(WithoutServers(observation)).Concat(Idle(observation));
 
     // Only a warning: during a migration the other router may serve the clients well.
-    private static IEnumerable<StatusMessages.ProblemRow> Foreign(Observation seen)
+    private static IEnumerable<StatusMessages.ProblemRow> Foreign(Observation observation)
     {
-        var reported = seen.Picture.Foreign();
-        return from vip in seen.Wire.Owners.Keys.Union(reported.Keys).Order(StringComparer.Ordinal)
-               let owner = ObservedOwners.ForeignOwnerOf(vip, seen) ?? reported.GetValueOrDefault(vip)?.Address
+        var reported = observation.Snapshot.ExternalMasters();
+        return from vip in observation.Wire.Owners.Keys.Union(reported.Keys).Order(StringComparer.Ordinal)
+               let owner = ObservedOwners.ForeignOwnerOf(vip, observation) ?? reported.GetValueOrDefault(vip)?.Address
                where owner is not null
                group vip by owner into owned
                select new StatusMessages.ProblemRow(
@@ -29,11 +29,11 @@ internal static class OwnerProblems
                };
     }
 
-    private static IEnumerable<StatusMessages.ProblemRow> Incomplete(Observation seen)
+    private static IEnumerable<StatusMessages.ProblemRow> Incomplete(Observation observation)
     {
-        var catalogs = CatalogComparison.Of(seen.Picture);
+        var catalogs = CatalogComparison.Of(observation.Snapshot);
         return from vip in catalogs.Vips
-               let owner = seen.Picture.Owners().GetValueOrDefault(vip.Name)
+               let owner = observation.Snapshot.Owners().GetValueOrDefault(vip.Name)
                let gap = owner is null ? null : catalogs.GapOf(owner, vip.Name)
                where gap is not null
                group vip.Name by (Owner: owner, Gap: gap) into owned
@@ -46,31 +46,31 @@ internal static class OwnerProblems
     }
 
     // A backend that no node can use is reported from the table of servers.
-    private static IEnumerable<StatusMessages.ProblemRow> WithoutServers(Observation seen)
+    private static IEnumerable<StatusMessages.ProblemRow> WithoutServers(Observation observation)
     {
-        var (health, nodes) = (seen.Picture.Health, seen.CurrentReports.Select(report => report.Node).ToList());
+        var (health, nodes) = (observation.Snapshot.Health, observation.CurrentReports.Select(report => report.Node).ToList());
         return from node in nodes
-               from backend in seen.Settings.Backends.Select(backend => backend.Name)
+               from backend in observation.Settings.Backends.Select(backend => backend.Name)
                where health.HasFailed(node, backend) && nodes.Exists(other => health.HasUsable(other, backend))
-               let vips = VipsServing(backend, seen).Where(vip => seen.Picture.Owners().GetValueOrDefault(vip) == node).ToImmutableArray()
+               let vips = VipsServing(backend, observation).Where(vip => observation.Snapshot.Owners().GetValueOrDefault(vip) == node).ToImmutableArray()
                where !vips.IsEmpty
                select Row(
                    "owner-without-servers", ProblemSeverity.Bad, node, vips, $"has no usable server of {backend}, although other nodes do. See pbm health show.");
     }
 
-    private static IEnumerable<string> VipsServing(string backend, Observation seen)
+    private static IEnumerable<string> VipsServing(string backend, Observation observation)
     {
-        var binds = seen.Settings.Frontends.Where(frontend => frontend.Serves(backend))
+        var binds = observation.Settings.Frontends.Where(frontend => frontend.Serves(backend))
             .SelectMany(frontend => frontend.Binds.AddRange(frontend.Kernel?.UdpBinds ?? [])).ToList();
-        return from vip in seen.Settings.Vips
+        return from vip in observation.Settings.Vips
                where vip.Requires.Contains(backend)
                    || vip.Addresses.Any(prefix => binds.Exists(bind => Net.Model.Binds.Overlaps(bind, new System.Net.IPEndPoint(prefix.Address, bind.Port))))
                select vip.Name;
     }
 
-    private static IEnumerable<StatusMessages.ProblemRow> Idle(Observation seen) =>
-        from report in seen.CurrentReports
-        where report.Load is { Idle.IsEmpty: false } && !seen.Picture.IsWithdrawn(report.Node)
+    private static IEnumerable<StatusMessages.ProblemRow> Idle(Observation observation) =>
+        from report in observation.CurrentReports
+        where report.Load is { Idle.IsEmpty: false } && !observation.Snapshot.IsWithdrawn(report.Node)
         select new StatusMessages.ProblemRow(
             "cannot-own",
             ProblemSeverity.Warning,

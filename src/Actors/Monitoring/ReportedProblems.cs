@@ -8,15 +8,15 @@ namespace HaActors.Actors.Monitoring;
 /// <summary>Carries the problems that components raise into the node's report, and from all reports into status.</summary>
 internal static class ReportedProblems
 {
-    /// <summary>Null: there are none.</summary>
+    /// <summary>Converts problems for the node report. Returns null if there are none.</summary>
     public static ImmutableArray<StatusMessages.ReportedProblem>? ForReport(ImmutableArray<Problem> problems) => !problems.IsEmpty
         ? [.. problems.Select(problem => new StatusMessages.ReportedProblem(
             problem.Kind, problem.Subject, problem.Severity == ProblemSeverity.Bad, problem.Text, problem.Since.ToUnixTimeMilliseconds()))]
         : null;
 
     /// <summary>One row per problem; nodes that report the same text share a row.</summary>
-    public static IEnumerable<StatusMessages.ProblemRow> Rows(ClusterPicture picture) =>
-        from report in picture.Reports.Values
+    public static IEnumerable<StatusMessages.ProblemRow> Rows(ClusterSnapshot snapshot) =>
+        from report in snapshot.Reports.Values
         from problem in report.Problems ?? []
         group (report.Node, problem.SinceUnixMs) by (problem.Kind, problem.IsBad, problem.Text) into same
         let nodes = same.Select(each => each.Node).Distinct().ToImmutableArray()
@@ -24,7 +24,7 @@ internal static class ReportedProblems
             same.Key.Kind,
             same.Key.IsBad ? ProblemSeverity.Bad : ProblemSeverity.Warning,
             $"{string.Join(", ", nodes)}: {same.Key.Text}",
-            Words.Of(DateTimeOffset.FromUnixTimeMilliseconds(same.Min(each => each.SinceUnixMs))))
+            DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(same.Min(each => each.SinceUnixMs))))
         {
             Nodes = nodes,
         };

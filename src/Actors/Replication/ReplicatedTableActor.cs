@@ -11,7 +11,7 @@ namespace HaActors.Actors.Replication;
 /// <list type="number">
 /// <item>Add its entry type to <see cref="EntryJson"/>.</item>
 /// <item>Implement <see cref="ReadAll"/> and <see cref="Merge"/>, and call <see cref="Publish"/> after each local change.</item>
-/// <item>Register the actor as a child of the guardian that receives <see cref="ClusterPicture"/>.</item>
+/// <item>Register the actor as a child of the guardian that receives <see cref="ClusterSnapshot"/>.</item>
 /// </list>
 /// </summary>
 /// <typeparam name="TEntry">An immutable record of at most <see cref="Outbox.MaxEntryBytes"/> as JSON.</typeparam>
@@ -42,10 +42,10 @@ public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         // A reload may have raised the bound. If not, it is reported again.
         context.Problems.Clear(ProblemKind, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
 
-        Receive<ClusterPicture>(picture =>
+        Receive<ClusterSnapshot>(snapshot =>
         {
-            OnPicture(picture);
-            OnView(picture.View);
+            OnSnapshot(snapshot);
+            OnMembership(snapshot.View);
         });
         Receive<ReplicationMessages.Page>(OnPage);
         Receive<ReplicationMessages.Ack>(ack => OnAck(SenderId, ack));
@@ -73,7 +73,7 @@ public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     /// <summary>Validates an entry from a peer before it is merged.</summary>
     protected virtual bool IsValid(TEntry entry) => true;
 
-    protected virtual void OnPicture(ClusterPicture picture)
+    protected virtual void OnSnapshot(ClusterSnapshot snapshot)
     {
     }
 
@@ -111,10 +111,10 @@ public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
         _boundLoggedAt[subject] = _context.Time.GetTimestamp();
         Log.Warning("{0}", text);
-        Context.Parent.Tell(new EventMessages.Warned(subject, text));
+        Context.Parent.Tell(new EventMessages.WarningRaised(subject, text));
     }
 
-    private void OnView(NodeView view)
+    private void OnMembership(Membership view)
     {
         // After a reload the view is empty until the cluster state has been read again.
         if (view.Nodes.IsEmpty)
@@ -134,7 +134,7 @@ public abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
         Flush();
 
-        static bool IsPeer(NodeMember node) => node.IsFull && node.Reachable;
+        static bool IsPeer(NodeMember node) => node.IsFullMember && node.Reachable;
     }
 
     private void OnPage(ReplicationMessages.Page page)

@@ -13,25 +13,27 @@ using HaActors.Actors.Replication;
 namespace HaActors.Actors.Serialization;
 
 /// <summary>
-/// Puts the messages that cross nodes on the wire as UTF-8 JSON under manifests of our own; a manifest is a word and a version.
-/// Bytes that this node cannot read become <see cref="ClusterMessages.Unreadable"/> and are logged once a manifest: a newer peer
-/// or a damaged frame must not end the association. Bound to <see cref="IClusterMessage"/> by the host's configuration.
+/// Serializes cluster messages as UTF-8 JSON with custom manifests, each a type code and a version. Unreadable bytes become
+/// <see cref="ClusterMessages.Unreadable"/> and are logged once per manifest, because a newer peer or a damaged frame must not end the
+/// association. Bound to <see cref="IClusterMessage"/> in the host's configuration.
 /// </summary>
 /// <remarks>
-/// A part that may be missing can be added within a version: earlier readers pass over it, and later ones do without it. For
-/// any other change: read the new version one release before writing it.
+/// An optional field can be added within a version: older readers skip it, and newer ones tolerate its absence. For any other change, ship
+/// the reader of the new version one release before the writer.
 /// </remarks>
 public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    /// <summary>Largest body that is read, in bytes, also of one that came packed; a plan of 1000 VIPs with long names on 64 nodes has 300 kB.</summary>
-    public const int LargestBody = 1 << 20;
+    /// <summary>
+    /// The maximum body size in bytes, also after decompression. A plan of 1000 VIPs with long names on 64 nodes has 300 kB.
+    /// </summary>
+    public const int MaxBodyBytes = 1 << 20;
 
-    // Akka's maximum-frame-size is 128000 bytes, and what is longer is not sent. Plans and reports of large sites are, so they are packed; smaller
-    // ones are not, so that nodes of an earlier version can read them.
-    private const int LargestPlainBody = 100_000;
+    // Akka does not send messages over its maximum-frame-size of 128000 bytes. Plans and reports of large sites exceed it and are
+    // compressed. Smaller ones are not, so that nodes of an earlier version can read them.
+    private const int MaxUncompressedBytes = 100_000;
 
     // The range of ha.node.weight.
-    private const int MostWeight = 1000;
+    private const int MaxWeight = 1000;
 
     private const string NodeReport = "NR1";
     private const string PackedNodeReport = "NR2";
@@ -62,15 +64,15 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string AskStick = "SA1";
     private const string StickPiece = "SP1";
 
-    // A peer may make up manifests; each is remembered to be logged once, so their number is limited.
-    private const int MostRememberedManifests = 64;
+    // Manifests are stored so that each is logged once. A peer can invent manifests, so their number is limited.
+    private const int MaxLoggedManifests = 64;
 
     private readonly ConcurrentDictionary<string, bool> _logged = new();
 
-    // Manifest and body are asked for apart, and once for each peer.
+    // Cached, because Akka requests the manifest and the body separately, and once per peer.
     private readonly ConditionalWeakTable<object, Body> _bodies = [];
 
-    /// <summary>Akka keeps 0-100 to itself; this number is part of the wire format and never changes.</summary>
+    /// <summary>Akka reserves 0-100. This number is part of the wire format and must never change.</summary>
     public override int Identifier => 4053;
 
     public override string Manifest(object o) => o switch
@@ -115,7 +117,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         ClusterMessages.UnpinVip unpin => JsonSerializer.SerializeToUtf8Bytes(unpin, WireJson.Default.UnpinVip),
         EventMessages.EventBatch batch => JsonSerializer.SerializeToUtf8Bytes(batch, WireJson.Default.EventBatch),
         ClusterMessages.DrainNode drain => JsonSerializer.SerializeToUtf8Bytes(drain, WireJson.Default.DrainNode),
-        ClusterMessages.Overrides said => JsonSerializer.SerializeToUtf8Bytes(said, WireJson.Default.Overrides),
+        ClusterMessages.Overrides message => JsonSerializer.SerializeToUtf8Bytes(message, WireJson.Default.Overrides),
         ReplicationMessages.Page page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.Page),
         ReplicationMessages.Ack ack => JsonSerializer.SerializeToUtf8Bytes(ack, WireJson.Default.Ack),
         ClusterMessages.BansTaken taken => JsonSerializer.SerializeToUtf8Bytes(taken, WireJson.Default.BansTaken),
@@ -136,44 +138,44 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
 
     public override object FromBinary(byte[] bytes, string manifest)
     {
-        if (bytes.Length > LargestBody)
-            return Refuse(manifest, $"{bytes.Length} bytes, at most {LargestBody} are read");
+        if (bytes.Length > MaxBodyBytes)
+            return Reject(manifest, $"{bytes.Length} bytes, at most {MaxBodyBytes} are read");
 
         return manifest switch
         {
             PackedNodeReport => Unpack(bytes, manifest, NodeReport),
             PackedPlan => Unpack(bytes, manifest, Plan),
-            NodeReport => Read(bytes, manifest, WireJson.Default.NodeReport, IsWhole),
+            NodeReport => Read(bytes, manifest, WireJson.Default.NodeReport, IsValid),
             GetConfigKeys => Read(bytes, manifest, WireJson.Default.GetConfigKeys, request => request.Offset >= 0),
-            ConfigKeys => Read(bytes, manifest, WireJson.Default.ConfigKeys, page => HasNoHoles(page.Keys)),
-            HealthReport => Read(bytes, manifest, WireJson.Default.HealthReport, report => HasNoHoles(report.Servers) && report.Piece.IsWhole),
-            Plan => Read(bytes, manifest, WireJson.Default.PlanBody, body => body.IsWhole) is PlanBody body
-                ? body.ToPlan() ?? Refuse(manifest, "not a plan")
+            ConfigKeys => Read(bytes, manifest, WireJson.Default.ConfigKeys, page => HasNoNulls(page.Keys)),
+            HealthReport => Read(bytes, manifest, WireJson.Default.HealthReport, report => HasNoNulls(report.Servers) && report.Piece.IsValid),
+            Plan => Read(bytes, manifest, WireJson.Default.PlanBody, body => body.IsValid) is PlanBody body
+                ? body.ToPlan() ?? Reject(manifest, "not a plan")
                 : new ClusterMessages.Unreadable(manifest),
-            IntentShard => IntentBody.Read(bytes) ?? RefuseShard(manifest),
+            IntentShard => IntentBody.Read(bytes) ?? RejectShard(manifest),
             PinVip => Read(bytes, manifest, WireJson.Default.PinVip, _ => true),
             UnpinVip => Read(bytes, manifest, WireJson.Default.UnpinVip, _ => true),
-            EventBatch => Read(bytes, manifest, WireJson.Default.EventBatch, batch => HasNoHoles(batch.Events) && batch.Events.All(happened => IsInTime(happened.UnixMs))),
+            EventBatch => Read(bytes, manifest, WireJson.Default.EventBatch, batch => HasNoNulls(batch.Events) && batch.Events.All(happened => IsValidTimestamp(happened.UnixMs))),
             DrainNode => Read(bytes, manifest, WireJson.Default.DrainNode, _ => true),
-            Overrides => Read(bytes, manifest, WireJson.Default.Overrides, said => HasNoHoles(said.Entries) && said.Entries.All(entry => entry.IsWhole)),
+            Overrides => Read(bytes, manifest, WireJson.Default.Overrides, message => HasNoNulls(message.Entries) && message.Entries.All(entry => entry.IsValid)),
             TablePage => Read(bytes, manifest, WireJson.Default.Page, _ => true),
             TableAck => Read(bytes, manifest, WireJson.Default.Ack, _ => true),
             // Limit counts and traffic reports of release 0.1 are expected during an upgrade, and ignored without a warning.
             "LC1" or "TR1" => new ClusterMessages.Unreadable(manifest),
             BansTaken => Read(bytes, manifest, WireJson.Default.BansTaken, _ => true),
-            Bans => Read(bytes, manifest, WireJson.Default.Bans, said => HasNoHoles(said.Entries) && said.Entries.All(ban => ban.IsWhole)),
-            StickBatch => Read(bytes, manifest, WireJson.Default.StickBatch, batch => HasNoHoles(batch.Servers) && HasNoHoles(batch.Entries) && batch.IsWhole),
+            Bans => Read(bytes, manifest, WireJson.Default.Bans, message => HasNoNulls(message.Entries) && message.Entries.All(ban => ban.IsValid)),
+            StickBatch => Read(bytes, manifest, WireJson.Default.StickBatch, batch => HasNoNulls(batch.Servers) && HasNoNulls(batch.Entries) && batch.IsValid),
             AskStick => Read(bytes, manifest, WireJson.Default.AskStick, ask => ask.Place >= 0),
-            StickPiece => Read(bytes, manifest, WireJson.Default.StickPiece, piece => HasNoHoles(piece.Batches) && piece.IsWhole),
+            StickPiece => Read(bytes, manifest, WireJson.Default.StickPiece, piece => HasNoNulls(piece.Batches) && piece.IsValid),
             AskCluster => Read(bytes, manifest, WireJson.Default.AskCluster, _ => true),
-            ClusterHere => Read(bytes, manifest, WireJson.Default.ClusterHere, here => HasNoHoles(here.Members)),
+            ClusterHere => Read(bytes, manifest, WireJson.Default.ClusterHere, here => HasNoNulls(here.Members)),
             OfferVip => Read(bytes, manifest, WireJson.Default.OfferVip, _ => true),
             OfferTaken => Read(bytes, manifest, WireJson.Default.OfferTaken, _ => true),
             AskHandOver => Read(bytes, manifest, WireJson.Default.AskHandOver, _ => true),
             HandOverReady => Read(bytes, manifest, WireJson.Default.HandOverReady, _ => true),
             VipTaken => Read(bytes, manifest, WireJson.Default.VipTaken, _ => true),
             KeepingEnded => Read(bytes, manifest, WireJson.Default.KeepingEnded, _ => true),
-            _ => Refuse(manifest, "unknown manifest"),
+            _ => Reject(manifest, "unknown manifest"),
         };
     }
 
@@ -182,53 +184,53 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         var plain = message is Cluster.Plan plan
             ? JsonSerializer.SerializeToUtf8Bytes(PlanBody.From(plan), WireJson.Default.PlanBody)
             : JsonSerializer.SerializeToUtf8Bytes((ClusterMessages.NodeReport)message, WireJson.Default.NodeReport);
-        return plain.Length > LargestPlainBody ? new Body(PackedBytes.Pack(plain), true) : new Body(plain, false);
+        return plain.Length > MaxUncompressedBytes ? new Body(BrotliCodec.Compress(plain), true) : new Body(plain, false);
     });
 
     // The replicator cannot handle any other type.
-    private Intent.IntentShard RefuseShard(string manifest)
+    private Intent.IntentShard RejectShard(string manifest)
     {
-        Refuse(manifest, "a part is missing or out of range");
+        Reject(manifest, "a part is missing or out of range");
         return Intent.IntentShard.Empty;
     }
 
     private object Unpack(byte[] bytes, string manifest, string plain) =>
-        PackedBytes.Unpack(bytes, LargestBody) is { } body ? FromBinary(body, plain) : Refuse(manifest, $"damaged, or more than {LargestBody} bytes");
+        BrotliCodec.Decompress(bytes, MaxBodyBytes) is { } body ? FromBinary(body, plain) : Reject(manifest, $"damaged, or more than {MaxBodyBytes} bytes");
 
-    private static bool IsWhole(ClusterMessages.NodeReport report) =>
-        HasNoHoles(report.FailedBackends) && (report.FailedTracks is not { } tracks || HasNoHoles(tracks)) && HasNoHoles(report.Owned) && report.Weight is >= 0 and <= MostWeight
-        && (report.Load is not { } load || (HasNoHoles(load.Unreachable) && HasNoHoles(load.Idle)))
-        && (report.Seats is not { } seats || (HasNoHoles(seats) && seats.All(seat => seat.Tables is not { } tables || HasNoHoles(tables))))
-        && (report.Problems is not { } problems || (HasNoHoles(problems) && problems.All(problem => IsInTime(problem.SinceUnixMs))))
-        && (report.Observed is not { } wire || (HasNoHoles(wire.Addresses) && HasNoHoles(wire.Silent) && HasNoHoles(wire.Lossy) && HasNoHoles(wire.Rivals)))
+    private static bool IsValid(ClusterMessages.NodeReport report) =>
+        HasNoNulls(report.FailedBackends) && (report.FailedTracks is not { } tracks || HasNoNulls(tracks)) && HasNoNulls(report.Owned) && report.Weight is >= 0 and <= MaxWeight
+        && (report.Load is not { } load || (HasNoNulls(load.Unreachable) && HasNoNulls(load.Idle)))
+        && (report.Seats is not { } seats || (HasNoNulls(seats) && seats.All(seat => seat.Tables is not { } tables || HasNoNulls(tables))))
+        && (report.Problems is not { } problems || (HasNoNulls(problems) && problems.All(problem => IsValidTimestamp(problem.SinceUnixMs))))
+        && (report.Observed is not { } wire || (HasNoNulls(wire.Addresses) && HasNoNulls(wire.Silent) && HasNoNulls(wire.Lossy) && HasNoNulls(wire.Rivals)))
         && report.Catalog?.IsValid != false
-        && (report.Kept is not { } kept || HasNoHoles(kept))
-        && (report.Absent is not { } absent || (HasNoHoles(absent) && absent.All(entry => entry.IsWhole)));
+        && (report.Kept is not { } kept || HasNoNulls(kept))
+        && (report.Absent is not { } absent || (HasNoNulls(absent) && absent.All(entry => entry.IsValid)));
 
-    // Whatever a peer says, the time can be shown.
-    private static bool IsInTime(long unixMs) => unixMs >= 0 && unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+    // Ensures that a time received from a peer can be formatted.
+    private static bool IsValidTimestamp(long unixMs) => unixMs >= 0 && unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    /// <summary>JSON may have null for an item of a list; the reader only looks at the members of objects.</summary>
-    private static bool HasNoHoles<T>(ImmutableArray<T> items)
+    /// <summary>JSON allows null list items, and the deserializer enforces nullability only on object members.</summary>
+    private static bool HasNoNulls<T>(ImmutableArray<T> items)
         where T : class => !items.IsDefault && !items.Any(item => item is null);
 
-    private object Read<T>(byte[] bytes, string manifest, JsonTypeInfo<T> type, Func<T, bool> isWhole)
+    private object Read<T>(byte[] bytes, string manifest, JsonTypeInfo<T> type, Func<T, bool> isValid)
         where T : class
     {
         try
         {
-            return JsonSerializer.Deserialize(bytes, type) is { } body && isWhole(body) ? body : Refuse(manifest, "a part is missing or out of range");
+            return JsonSerializer.Deserialize(bytes, type) is { } body && isValid(body) ? body : Reject(manifest, "a part is missing or out of range");
         }
         catch (Exception e) when (e is JsonException or NotSupportedException or ArgumentException or InvalidOperationException)
         {
-            return Refuse(manifest, e.Message);
+            return Reject(manifest, e.Message);
         }
     }
 
-    private object Refuse(string manifest, string why)
+    private object Reject(string manifest, string reason)
     {
-        if (_logged.Count < MostRememberedManifests && _logged.TryAdd(manifest, true))
-            system.Log.Warning("A message with manifest {0} is ignored, as all like it will be: {1}", manifest, why);
+        if (_logged.Count < MaxLoggedManifests && _logged.TryAdd(manifest, true))
+            system.Log.Warning("A message with manifest {0} is ignored, as all like it will be: {1}", manifest, reason);
 
         var unreadable = new ClusterMessages.Unreadable(manifest);
         system.EventStream.Publish(unreadable);
@@ -238,7 +240,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private sealed record Body(byte[] Bytes, bool IsPacked);
 }
 
-/// <summary>The bodies. A missing or null part of one is an error, not a default.</summary>
+/// <summary>The JSON context for message bodies. A missing or null field is an error and gets no default.</summary>
 [JsonSourceGenerationOptions(
     RespectRequiredConstructorParameters = true,
     RespectNullableAnnotations = true,

@@ -7,14 +7,14 @@ namespace HaActors.Actors.Serialization;
 internal static class IntentBody
 {
     public static byte[] Write(IntentShard shard) =>
-        PackedBytes.Pack(JsonSerializer.SerializeToUtf8Bytes([.. shard.Entries.Values], WireJson.Default.IntentEntryArray));
+        BrotliCodec.Compress(JsonSerializer.SerializeToUtf8Bytes([.. shard.Entries.Values], WireJson.Default.IntentEntryArray));
 
     /// <summary>Null if the bytes are damaged or an entry is invalid.</summary>
     public static IntentShard? Read(byte[] bytes)
     {
         try
         {
-            return PackedBytes.Unpack(bytes, ClusterMessageSerializer.LargestBody) is { } plain
+            return BrotliCodec.Decompress(bytes, ClusterMessageSerializer.MaxBodyBytes) is { } plain
                 && JsonSerializer.Deserialize(plain, WireJson.Default.IntentEntryArray) is { } entries
                 && entries.All(entry => entry is { IsValid: true })
                     ? IntentShard.Of(entries)

@@ -4,15 +4,13 @@ using HaActors.Actors.Cluster;
 
 namespace HaActors.Actors.Serialization;
 
-/// <summary>
-/// A plan on the wire. Rankings name nodes by their index in one table, a byte each.
-/// </summary>
-/// <param name="Drains">Null: from a node that cannot drain.</param>
-/// <param name="Origin">0: from a node that knows of one cluster only.</param>
+/// <summary>The wire format of a plan. Rankings refer to nodes by a one-byte index into a shared table.</summary>
+/// <param name="Drains">Null from a node that does not support drains.</param>
+/// <param name="Origin">0 from a node that does not distinguish clusters.</param>
 internal sealed record PlanBody(
     long Epoch, string Leader, string[] Nodes, PlanBody.Ranking[] Vips, Dictionary<string, string> Pins, string[]? Drains = null, long Origin = 0)
 {
-    private const int MostNodes = 256;
+    private const int MaxNodes = 256;
 
     /// <summary>See <see cref="Plan.Members"/>.</summary>
     public string[]? Members { get; init; }
@@ -20,8 +18,8 @@ internal sealed record PlanBody(
     public static PlanBody From(Plan plan)
     {
         var nodes = plan.Rankings.Values.SelectMany(ranking => ranking.Nodes).Distinct().Order(StringComparer.Ordinal).ToArray();
-        if (nodes.Length > MostNodes)
-            throw new NotSupportedException($"a plan over {nodes.Length} nodes: at most {MostNodes} can be ranked");
+        if (nodes.Length > MaxNodes)
+            throw new NotSupportedException($"a plan over {nodes.Length} nodes: at most {MaxNodes} can be ranked");
 
         var index = nodes.Select((name, i) => (name, i)).ToDictionary(pair => pair.name, pair => (byte)pair.i);
         return new PlanBody(
@@ -39,11 +37,11 @@ internal sealed record PlanBody(
 
     /// <summary>Whether no list has a null in it.</summary>
     [JsonIgnore]
-    public bool IsWhole =>
+    public bool IsValid =>
         Nodes.All(name => name is not null) && Vips.All(vip => vip is not null) && Pins.Values.All(node => node is not null)
         && Drains?.Any(node => node is null) != true && Members?.Any(node => node is null) != true;
 
-    /// <summary>Null: an index points outside the table of nodes, a VIP occurs twice, or the epoch is not one of a plan.</summary>
+    /// <summary>Returns null if an index is outside the node table, a VIP occurs twice, or the epoch is invalid.</summary>
     public Plan? ToPlan()
     {
         if (Epoch < 1
@@ -69,6 +67,6 @@ internal sealed record PlanBody(
     }
 
     /// <summary>One VIP of the plan.</summary>
-    /// <param name="IsRelief">False also from a node of an earlier version, as <paramref name="IsSpared"/>.</param>
+    /// <param name="IsRelief">Always false from a node of an earlier version, as is <paramref name="IsSpared"/>.</param>
     internal sealed record Ranking(string Name, byte[] Ranks, string Reason, bool IsRelief = false, bool IsSpared = false);
 }

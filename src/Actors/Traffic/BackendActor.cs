@@ -10,17 +10,18 @@ using HaActors.Net.Proxy;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// One backend: keeps the state of its servers and gives the data plane the pool that follows from it. Created by the traffic
-/// supervisor, one per backend. Stopping it leaves the last pool in force.
+/// Tracks the server states of one backend and gives the resulting pool to the data plane. Created by the traffic supervisor, one per
+/// backend. The last pool stays active when the actor stops.
 /// </summary>
 public sealed class BackendActor : ReceiveActor, IWithTimers
 {
-    // For checks that only took another time than before: an update looks at all servers, so that large backends wait longer for it.
-    private static readonly TimeSpan ShortestDurations = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan DurationsPerServer = TimeSpan.FromSeconds(0.1);
+    // The update delay when only check durations have changed. An update scans all servers, so large backends wait longer.
+    private static readonly TimeSpan MinDurationUpdateDelay = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DurationUpdateDelayPerServer = TimeSpan.FromSeconds(0.1);
 
-    // The first good verdicts on a large backend come one by one. Each update would make a pool of the few that are known, and a report to every peer.
-    private static readonly TimeSpan FirstVerdictsWait = TimeSpan.FromMilliseconds(300);
+    // Batches the first passing results of a large backend. Otherwise each would cause a pool of the few known servers and a report to
+    // every peer.
+    private static readonly TimeSpan FirstResultsDelay = TimeSpan.FromMilliseconds(300);
 
     // A session that begins on a backup stays there, so backups wait this long for the first checks of the active servers.
     private static readonly TimeSpan BackupWait = TimeSpan.FromSeconds(2);
@@ -30,27 +31,27 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     private readonly NodeSettings _node;
     private readonly TrafficServices _services;
     private readonly Dictionary<string, HostAddress> _addresses = [];
-    private readonly ServerChanges _changes;
+    private readonly ServerTransitionTracker _changes;
     private readonly ServerAdmin _admin;
     private readonly ServerTimes _times;
     private readonly bool _isNew;
     private readonly Dictionary<string, HealthMessages.ServerChecked> _checks = [];
     private IDisposable? _names;
     private ServerPool? _pool;
-    private ServerPool? _unjudged;
-    private bool _updateWaits;
-    private bool _durationsWait;
+    private ServerPool? _optimisticPool;
+    private bool _updatePending;
+    private bool _durationUpdatePending;
 
     public BackendActor(BackendSettings backend, NodeSettings node, TrafficServices services, bool isNew)
     {
         (_backend, _node, _services, _isNew) = (backend, node, services, isNew);
-        (_changes, _admin) = (new ServerChanges(backend, services.Verdicts, services.Time), new ServerAdmin(backend, services));
-        _times = new ServerTimes(backend, services.Verdicts, services.Time);
+        (_changes, _admin) = (new ServerTransitionTracker(backend, services.HealthStates, services.Time), new ServerAdmin(backend, services));
+        _times = new ServerTimes(backend, services.HealthStates, services.Time);
 
-        Receive<HealthMessages.ServerChecked>(Checked);
+        Receive<HealthMessages.ServerChecked>(OnServerChecked);
         Receive<OverrideTable>(SetOverrides);
-        Receive<AddressesChanged>(_ => TakeAddresses());
-        Receive<HealthMessages.AgentSaid>(AgentSaid);
+        Receive<AddressesChanged>(_ => OnAddressesChanged());
+        Receive<HealthMessages.AgentStateChanged>(OnAgentStateChanged);
         Receive<UpdateNow>(_ => Update());
     }
 
@@ -59,18 +60,18 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
     private bool HasOnlySample => _checks.Count == 1 && _checks.Values.Single().IsSample;
 
     /// <param name="node">This node, for <see cref="BackendSettings.PreferLocal"/>.</param>
-    /// <param name="isNew">The data plane has no pool of it from an actor system before this one.</param>
+    /// <param name="isNew">True if the data plane has no pool for the backend from an earlier actor system.</param>
     public static Props Props(BackendSettings backend, NodeSettings node, TrafficServices services, bool isNew = false) =>
         Akka.Actor.Props.Create(() => new BackendActor(backend, node, services, isNew));
 
     protected override void PreStart()
     {
         var self = Self;
-        _names = _services.Names.Follow(_backend.Servers.Select(server => server.Lookup), () => self.Tell(AddressesChanged.Instance));
+        _names = _services.Names.Watch(_backend.Servers.Select(server => server.Lookup), () => self.Tell(AddressesChanged.Instance));
         foreach (var server in _backend.Servers)
         {
             _addresses[server.Name] = _services.Names.Find(server.Lookup);
-            if (_backend.IsChecked(server) && _services.Verdicts.Recall(_backend.Name, server) is { } known)
+            if (_backend.IsChecked(server) && _services.HealthStates.Get(_backend.Name, server) is { } known)
                 _checks[server.Name] = known;
         }
 
@@ -81,7 +82,7 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _names?.Dispose();
 
-    private void TakeAddresses()
+    private void OnAddressesChanged()
     {
         foreach (var server in _backend.Servers)
         {
@@ -96,131 +97,132 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
         Update();
     }
 
-    private void Checked(HealthMessages.ServerChecked result)
+    private void OnServerChecked(HealthMessages.ServerChecked result)
     {
         var before = _checks.GetValueOrDefault(result.Server);
         _checks[result.Server] = result;
         if (before is not null && result == before with { Last = before.Last with { Duration = result.Last.Duration } })
         {
-            if (!_durationsWait)
+            if (!_durationUpdatePending)
             {
-                _durationsWait = true;
-                var interval = DurationsPerServer * _backend.Servers.Length;
-                Timers.StartSingleTimer(nameof(_durationsWait), UpdateNow.Instance, interval > ShortestDurations ? interval : ShortestDurations);
+                _durationUpdatePending = true;
+                var interval = DurationUpdateDelayPerServer * _backend.Servers.Length;
+                Timers.StartSingleTimer(nameof(_durationUpdatePending), UpdateNow.Instance, interval > MinDurationUpdateDelay ? interval : MinDurationUpdateDelay);
             }
 
             return;
         }
 
-        if (before is null && !result.IsSample && !FirstVerdicts.IsNamed(result.State, _backend.Servers.Length) && _checks.Count < _backend.Servers.Length)
+        if (before is null && !result.IsSample && !InitialCheckPolicy.IsReportedIndividually(result.State, _backend.Servers.Length) && _checks.Count < _backend.Servers.Length)
         {
-            if (!Timers.IsTimerActive(nameof(FirstVerdictsWait)))
-                Timers.StartSingleTimer(nameof(FirstVerdictsWait), UpdateNow.Instance, FirstVerdictsWait);
+            if (!Timers.IsTimerActive(nameof(FirstResultsDelay)))
+                Timers.StartSingleTimer(nameof(FirstResultsDelay), UpdateNow.Instance, FirstResultsDelay);
             return;
         }
 
-        // What else waits in the mailbox is taken along: many servers change together, and each update looks at all of them.
-        if (!_updateWaits)
+        // Updates after the messages already in the mailbox, because many servers change together and each update scans all of them.
+        if (!_updatePending)
         {
-            _updateWaits = true;
+            _updatePending = true;
             Self.Tell(UpdateNow.Instance);
         }
     }
 
     private void Update()
     {
-        _updateWaits = _durationsWait = false;
-        Timers.Cancel(nameof(FirstVerdictsWait));
-        var changes = _changes.After(StateOf, _admin.StateOf);
+        _updatePending = _durationUpdatePending = false;
+        Timers.Cancel(nameof(FirstResultsDelay));
+        var changes = _changes.Update(StateOf, _admin.StateOf);
         var candidates = _backend.Servers.Select(Candidate).ToList();
         var eligible = candidates.ConvertAll(UncheckedServers.AsConfigured);
         if (_pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.AwaitsActive(eligible))
             eligible.RemoveAll(server => server.Settings.Backup);
-        var pool = PoolRules.PoolOf(_backend, eligible, _node.Address);
+        var pool = PoolBuilder.PoolOf(_backend, eligible, _node.Address);
         var starting = candidates.Exists(server => server.State == HealthState.Starting);
-        // Until a first verdict nothing is known: the data plane, which outlives the actor system, keeps the pool that it has.
-        // Nor does a sample get the clients of all the others.
+        // Before the first result, the data plane, which outlives the actor system, keeps its pool. A sampled server must not get the
+        // clients of all the others either.
         var undecided = _pool is null && starting && (pool.Servers.IsEmpty || HasOnlySample);
         if (undecided && _isNew)
-            UseUnjudged(eligible);
+            UseOptimisticPool(eligible);
         if (!undecided && pool != _pool)
         {
             try
             {
                 _services.DataPlane.ReplacePool(pool);
-                LogUse(pool);
+                LogPoolChange(pool);
                 _pool = pool;
             }
             catch (ListenException e)
             {
-                // It was good when the configuration was read; the next change of a server tries again.
+                // It was valid when the configuration was read. The next server change retries.
                 _log.Error("{0}: {1}; its former servers stay in use", _backend.Name, e.Message);
             }
         }
 
-        // One without servers answers by its rules.
+        // A backend without servers responds by its rules.
         var failed = pool.Servers.IsEmpty && !starting && !_backend.Servers.IsEmpty;
-        var histories = _services.Verdicts.Backends;
+        var histories = _services.HealthStates.Backends;
         if (!starting || !pool.Servers.IsEmpty)
             histories[_backend.Name] = ServerHistory.After(histories.GetValueOrDefault(_backend.Name), !failed, _services.Time);
         Context.Parent.Tell(new HealthMessages.BackendChanged(_backend.Name, failed, [.. candidates.Select(Row)])
         {
             History = histories.GetValueOrDefault(_backend.Name),
         });
-        changes.ForEach(change => Follow(change.Server, change.IsUp, change.IsFirst));
+        changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
         if (_changes.NextStep is { } step)
             Timers.StartSingleTimer(nameof(UpdateNow), UpdateNow.Instance, step);
     }
 
     /// <summary>
-    /// The first clients of a node that has just started come before the first verdict. A server that nobody has judged may work; a refusal never does.
+    /// Treats unchecked servers as up, because clients can reach a new node before its first check result. An unchecked server may work,
+    /// whereas a rejection always fails.
     /// </summary>
-    private void UseUnjudged(IEnumerable<ServerCandidate> candidates)
+    private void UseOptimisticPool(IEnumerable<ServerCandidate> candidates)
     {
-        var pool = PoolRules.PoolOf(_backend, candidates.Select(UncheckedServers.AsLastResort), _node.Address);
-        if (pool == _unjudged)
+        var pool = PoolBuilder.PoolOf(_backend, candidates.Select(UncheckedServers.AsLastResort), _node.Address);
+        if (pool == _optimisticPool)
             return;
         try
         {
-            _services.DataPlane.ReplacePool(_unjudged = pool);
+            _services.DataPlane.ReplacePool(_optimisticPool = pool);
         }
         catch (ListenException)
         {
-            // The first verdict tries again, and says so.
+            // The first check result retries and logs the error.
         }
     }
 
-    /// <summary>What a change leads to, once the pool is as it should be.</summary>
-    private void Follow(ServerSettings server, bool isUp, bool isFirst)
+    /// <summary>Kills sessions and runs notify programs for a state change, after the pool has been updated.</summary>
+    private void OnServerStateChanged(ServerSettings server, bool isUp, bool isFirst)
     {
         // Also after the first check: the server may have received sessions while it was unchecked.
         if (!isUp && server.Health.ShutdownSessions)
             _services.DataPlane.KillSessions(new SessionFilter(Backend: _backend.Name, Server: server.Name), SessionOutcome.ServerDown);
 
         if (!isFirst || (_backend.Notify.First && _backend.IsChecked(server)))
-            ServerPrograms.Run(_services.Notify, _node.Name, _backend, server, isUp, LastOf(server));
+            ServerNotifier.Run(_services.Notify, _node.Name, _backend, server, isUp, LastResultOf(server));
     }
 
-    private void AgentSaid(HealthMessages.AgentSaid said)
+    private void OnAgentStateChanged(HealthMessages.AgentStateChanged changed)
     {
-        _admin.Heard(said);
+        _admin.SetAgentState(changed);
         Update();
     }
 
-    /// <summary>A server as check, agent, slow start and operators leave it.</summary>
+    /// <summary>Returns the server's effective state after its check, agent, slow start and operator overrides.</summary>
     private ServerCandidate Candidate(ServerSettings server)
     {
-        var most = _changes.Grown(server, _admin.MaxConnectionsOf(server));
+        var maxConnections = _changes.ApplySlowStart(server, _admin.MaxConnectionsOf(server));
         return new ServerCandidate(
-            most == server.MaxConnections ? server : server with { MaxConnections = most },
+            maxConnections == server.MaxConnections ? server : server with { MaxConnections = maxConnections },
             StateOf(server),
             _addresses[server.Name].Address,
             _admin.StateOf(server),
-            _changes.Grown(server, _admin.WeightOf(server)));
+            _changes.ApplySlowStart(server, _admin.WeightOf(server)));
     }
 
-    // A change of weights alone is no news.
-    private void LogUse(ServerPool pool)
+    // A change of weights alone is not logged.
+    private void LogPoolChange(ServerPool pool)
     {
         if (_backend.Servers.IsEmpty)
             return;
@@ -236,36 +238,36 @@ public sealed class BackendActor : ReceiveActor, IWithTimers
         {
             var (before, now) = (_admin.Overrides.StateOf(_backend.Name, server.Name, server.Disabled), overrides.StateOf(_backend.Name, server.Name, server.Disabled));
             if (before != now)
-                _log.Info("{0}/{1}: {2}, was {3}", _backend.Name, server.Name, now.Word(), before.Word());
+                _log.Info("{0}/{1}: {2}, was {3}", _backend.Name, server.Name, now.ToKeyword(), before.ToKeyword());
         }
 
         _admin.Overrides = overrides;
         Update();
     }
 
-    // Without an address there is nothing to use, whatever a check finds elsewhere; and before the first lookup has ended, nothing is known.
+    // A server without an address is down regardless of its check. Its state is unknown until the first lookup completes.
     private HealthState StateOf(ServerSettings server) =>
-        _addresses[server.Name] is { Address: null } host ? host.IsAwaited ? HealthState.Starting : HealthState.Down
-        : IsOverruled(server) ? HealthState.Down
+        _addresses[server.Name] is { Address: null } host ? host.IsPending ? HealthState.Starting : HealthState.Down
+        : IsCheckOverridden(server) ? HealthState.Down
         : _checks.TryGetValue(server.Name, out var result) ? result.State
         : _backend.IsChecked(server) ? HealthState.Starting : HealthState.Up;
 
-    private bool IsOverruled(ServerSettings server) => _addresses[server.Name].Address is null || _admin.DownBy(server) is not null;
+    private bool IsCheckOverridden(ServerSettings server) => _addresses[server.Name].Address is null || _admin.AgentDownReason(server) is not null;
 
-    private ProbeResult LastOf(ServerSettings server)
+    private ProbeResult LastResultOf(ServerSettings server)
     {
-        if (_addresses[server.Name] is { Address: null, IsAwaited: false } host)
+        if (_addresses[server.Name] is { Address: null, IsPending: false } host)
             return new ProbeResult(ProbeCode.L4CON, host.Failure, TimeSpan.Zero);
         var last = _checks.TryGetValue(server.Name, out var result) ? result.Last : new ProbeResult(ProbeCode.Unknown, "", TimeSpan.Zero);
-        return _admin.DownBy(server) is { } reason ? last with { Detail = $"agent: {reason}" } : last;
+        return _admin.AgentDownReason(server) is { } reason ? last with { Detail = $"agent: {reason}" } : last;
     }
 
     private HealthMessages.BackendServer Row(ServerCandidate candidate)
     {
         var server = candidate.Settings;
         var check = _checks.GetValueOrDefault(server.Name);
-        var since = _times.After(server, candidate.State, IsOverruled(server), check?.Since);
-        return new HealthMessages.BackendServer(server.Name, server.Address, candidate.Weight, candidate.State, LastOf(server), since)
+        var since = _times.Update(server, candidate.State, IsCheckOverridden(server), check?.Since);
+        return new HealthMessages.BackendServer(server.Name, server.Address, candidate.Weight, candidate.State, LastResultOf(server), since)
         {
             Admin = candidate.Admin,
             History = _changes.HistoryOf(server),

@@ -9,54 +9,54 @@ namespace HaActors.Actors.Traffic;
 /// <summary>Applies, stores and replicates the bans that limits and operators set. One per node.</summary>
 public sealed class BanActor : ReplicatedTableActor<Ban>
 {
-    private const int MostListed = 10_000;
+    private const int MaxListed = 10_000;
 
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan ForgetInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ExpiryInterval = TimeSpan.FromSeconds(10);
 
     private readonly string _node;
     private readonly TimeProvider _time;
-    private readonly BanBook _book;
+    private readonly BanRegistry _registry;
     private readonly BanTable _table;
     private readonly IBanStore? _store;
     private bool _isUnsaved;
     private bool _hasDiscarded;
 
-    public BanActor(ReplicationContext context, BanBook book, BanTable table, IBanStore? store)
+    public BanActor(ReplicationContext context, BanRegistry registry, BanTable table, IBanStore? store)
         : base("bans", context)
     {
-        (_node, _time, _book, _table, _store) = (context.Node, context.Time, book, table, store);
-        book.Capacity = context.Settings.MaxBans;
+        (_node, _time, _registry, _table, _store) = (context.Node, context.Time, registry, table, store);
+        registry.Capacity = context.Settings.MaxBans;
 
         Receive<TrafficMessages.BanClient>(BanForLimit);
         Receive<ClientMessages.AddBan>(Add);
         Receive<ClientMessages.RemoveBan>(Remove);
-        Receive<ClientMessages.GetBans>(_ => Sender.Tell(new ClientMessages.BanTable([.. InForce.Take(MostListed).Select(Row)])));
-        Receive<Forget>(_ => RemoveExpired());
+        Receive<ClientMessages.GetBans>(_ => Sender.Tell(new ClientMessages.BanTable([.. ActiveBans.Take(MaxListed).Select(Row)])));
+        Receive<ExpireBans>(_ => RemoveExpired());
         Receive<Save>(_ => SaveChanges());
     }
 
     private DateTimeOffset Now => _time.GetUtcNow();
 
-    private string FullText =>
-        $"The ban table is full with {_book.All.Count} networks, so new bans are refused. Raise ha.replication.max-bans and reload.";
+    private string TableFullText =>
+        $"The ban table is full with {_registry.All.Count} networks, so new bans are refused. Raise ha.replication.max-bans and reload.";
 
-    private IEnumerable<Ban> InForce =>
-        _book.All.Where(ban => !ban.IsLifted && ban.EndUnixMs > Now.ToUnixTimeMilliseconds()).OrderByDescending(ban => ban.SetUnixMs);
+    private IEnumerable<Ban> ActiveBans =>
+        _registry.All.Where(ban => !ban.IsLifted && ban.EndUnixMs > Now.ToUnixTimeMilliseconds()).OrderByDescending(ban => ban.SetUnixMs);
 
-    /// <param name="book">Outlives the actor.</param>
+    /// <param name="registry">Outlives the actor.</param>
     /// <param name="store">Null if bans are not stored.</param>
-    public static Props Props(ReplicationContext context, BanBook book, BanTable table, IBanStore? store) =>
-        Akka.Actor.Props.Create(() => new BanActor(context, book, table, store));
+    public static Props Props(ReplicationContext context, BanRegistry registry, BanTable table, IBanStore? store) =>
+        Akka.Actor.Props.Create(() => new BanActor(context, registry, table, store));
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Forget), Forget.Instance, ForgetInterval);
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(ExpireBans), ExpireBans.Instance, ExpiryInterval);
 
     protected override void PostStop() => SaveChanges();
 
-    protected override IEnumerable<Ban> ReadAll() => [.. _book.All];
+    protected override IEnumerable<Ban> ReadAll() => [.. _registry.All];
 
-    protected override bool IsValid(Ban entry) => entry.IsWhole;
+    protected override bool IsValid(Ban entry) => entry.IsValid;
 
     protected override void Merge(IReadOnlyList<Ban> entries)
     {
@@ -66,15 +66,15 @@ public sealed class BanActor : ReplicatedTableActor<Ban>
 
     private bool Apply(Ban ban)
     {
-        if (_book.IsFull && _book.Of(ban.Parsed!.Value) is null)
+        if (_registry.IsFull && _registry.Of(ban.Parsed!.Value) is null)
         {
             if (!_hasDiscarded)
-                ReportBound(_node, FullText);
+                ReportBound(_node, TableFullText);
             _hasDiscarded = true;
             return false;
         }
 
-        if (!_book.Take(ban, _table, Now))
+        if (!_registry.TryMerge(ban, _table, Now))
             return false;
 
         if (!_isUnsaved)
@@ -88,45 +88,45 @@ public sealed class BanActor : ReplicatedTableActor<Ban>
         if (!Apply(ban))
             return false;
 
-        Publish([_book.Of(ban.Parsed!.Value)!]);
+        Publish([_registry.Of(ban.Parsed!.Value)!]);
         return true;
     }
 
     private void SaveChanges()
     {
         if (_isUnsaved)
-            _store?.Write([.. _book.All]);
+            _store?.Write([.. _registry.All]);
         _isUnsaved = false;
     }
 
     private void RemoveExpired()
     {
-        if (_book.IsFull)
-            ReportBound(_node, FullText);
-        _book.Forget(_table, Now);
+        if (_registry.IsFull)
+            ReportBound(_node, TableFullText);
+        _registry.RemoveExpired(_table, Now);
 
         // Waiting for a tenth of the table to be free keeps a lasting flood from causing a full copy at every check.
-        if (_hasDiscarded && _book.All.Count <= _book.Capacity * 0.9)
+        if (_hasDiscarded && _registry.All.Count <= _registry.Capacity * 0.9)
         {
             _hasDiscarded = false;
             RequestCopies();
         }
     }
 
-    // A client may go on with connections that it had before an operator banned it for longer.
+    // Never shortens a ban: a client can still hit a limit on connections that it opened before an operator banned it for longer.
     private void BanForLimit(TrafficMessages.BanClient client)
     {
-        var ban = _book.Next(client.Network, Now, client.Time, _node, client.Cause);
-        if (_book.Of(client.Network) is not { IsLifted: false } known || known.EndUnixMs < ban.EndUnixMs)
+        var ban = _registry.CreateEntry(client.Network, Now, client.Time, _node, client.Cause);
+        if (_registry.Of(client.Network) is not { IsLifted: false } known || known.EndUnixMs < ban.EndUnixMs)
             ApplyAndPublish(ban);
     }
 
-    private void Add(ClientMessages.AddBan order)
+    private void Add(ClientMessages.AddBan command)
     {
-        var ban = _book.Next(order.Network, Now, order.Time, _node, order.Cause);
+        var ban = _registry.CreateEntry(command.Network, Now, command.Time, _node, command.Cause);
         if (!ApplyAndPublish(ban))
         {
-            Sender.Tell(new AdminMessages.ChangeResult(false, $"{ban.Network} is not banned. {FullText}"));
+            Sender.Tell(new AdminMessages.ChangeResult(false, $"{ban.Network} is not banned. {TableFullText}"));
             return;
         }
 
@@ -134,12 +134,12 @@ public sealed class BanActor : ReplicatedTableActor<Ban>
         Sender.Tell(new AdminMessages.ChangeResult(true, $"{ban.Network} is banned until {EndOf(ban)}; connections that it has go on"));
     }
 
-    private void Remove(ClientMessages.RemoveBan order)
+    private void Remove(ClientMessages.RemoveBan command)
     {
-        if (_book.Of(order.Network) is not { IsLifted: false } ban || ban.EndUnixMs <= Now.ToUnixTimeMilliseconds())
+        if (_registry.Of(command.Network) is not { IsLifted: false } ban || ban.EndUnixMs <= Now.ToUnixTimeMilliseconds())
         {
-            var around = InForce.FirstOrDefault(each => each.Parsed!.Value.Contains(order.Network.BaseAddress));
-            Sender.Tell(new AdminMessages.ChangeResult(false, $"{Networks.TextOf(order.Network)} is not banned{(around is null ? "" : $" by itself, but {around.Network} is")}"));
+            var covering = ActiveBans.FirstOrDefault(each => each.Parsed!.Value.Contains(command.Network.BaseAddress));
+            Sender.Tell(new AdminMessages.ChangeResult(false, $"{Networks.TextOf(command.Network)} is not banned{(covering is null ? "" : $" by itself, but {covering.Network} is")}"));
             return;
         }
 
@@ -148,10 +148,10 @@ public sealed class BanActor : ReplicatedTableActor<Ban>
         Sender.Tell(new AdminMessages.ChangeResult(true, $"{ban.Network} is banned no longer"));
     }
 
-    private static string EndOf(Ban ban) => Words.Of(DateTimeOffset.FromUnixTimeMilliseconds(ban.EndUnixMs));
+    private static string EndOf(Ban ban) => DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(ban.EndUnixMs));
 
     private static ClientMessages.BanRow Row(Ban ban) =>
-        new(ban.Network, EndOf(ban), Words.Of(DateTimeOffset.FromUnixTimeMilliseconds(ban.SetUnixMs)), ban.Node, ban.Cause);
+        new(ban.Network, EndOf(ban), DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(ban.SetUnixMs)), ban.Node, ban.Cause);
 
     private sealed class Save : INodeMessage
     {
@@ -159,8 +159,8 @@ public sealed class BanActor : ReplicatedTableActor<Ban>
     }
 
     /// <summary>Removes expired bans.</summary>
-    internal sealed class Forget : INodeMessage
+    internal sealed class ExpireBans : INodeMessage
     {
-        public static readonly Forget Instance = new();
+        public static readonly ExpireBans Instance = new();
     }
 }

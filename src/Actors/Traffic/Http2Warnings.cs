@@ -3,20 +3,20 @@ using HaActors.Net.Proxy.Http2;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// Words the log lines for HTTP/2 connections that the proxy has closed: at most one a minute for each violation and each frontend or
+/// Formats the log lines for HTTP/2 connections that the proxy has closed: at most one a minute for each violation and each frontend or
 /// backend. Used by the traffic supervisor.
 /// </summary>
 public sealed class Http2Warnings(TimeProvider time)
 {
-    private readonly RepeatedFaults _logged = new(time);
+    private readonly FaultLogThrottle _logged = new(time);
 
-    /// <param name="timestamp">Of the reading, by <see cref="TimeProvider.GetTimestamp"/>.</param>
+    /// <param name="timestamp">The time of the reading, from <see cref="TimeProvider.GetTimestamp"/>.</param>
     public IEnumerable<string> Select(IEnumerable<ViolationReport> reports, long timestamp)
     {
         foreach (var report in reports)
         {
             var (subject, peer) = report.IsServer ? ($"Backend {report.Name}", "server") : ($"Frontend {report.Name}", "client");
-            if (!_logged.IsNews($"{subject} {report.Description}", report.Count, "", timestamp))
+            if (!_logged.TryReport($"{subject} {report.Description}", report.Count, "", timestamp))
                 continue;
             var frame = report.Frame is { } last ? $"last frame {last.Type}, stream {last.Stream}, length {last.Length}; " : "";
             yield return $"{subject}: closed the HTTP/2 connection of {peer} {report.Peer}: {report.Description} "

@@ -13,33 +13,33 @@ namespace HaActors.Actors.Traffic;
 /// </summary>
 public sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
 {
-    // Of one interval: what is more stays with the data plane, whose clients are refused meanwhile.
-    private const int MostHits = 1000;
+    // Further hits stay queued in the data plane, which continues to reject those clients.
+    private const int MaxHitsPerInterval = 1000;
 
-    // By name, within a minute.
-    private const int MostNamed = 20;
+    // Clients logged individually per minute.
+    private const int MaxLoggedClients = 20;
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     private readonly ClientGuard _guard;
     private readonly TimeProvider _time;
     private readonly TimeSpan _interval;
-    private readonly SortedDictionary<(string Frontend, string Limit), int> _over = [];     // within the minute
+    private readonly SortedDictionary<(string Frontend, string Limit), int> _hitsThisMinute = [];
 
     // One discarded batch for each limit that peers have and this node has not, as during a start or reload.
     private readonly Dictionary<(string Frontend, string Limit, string Rule), LimitCountBatch> _unmatched = [];
-    private long _minute;
-    private int _named;
+    private long _minuteStart;
+    private int _loggedClients;
 
     public LimitActor(ReplicationContext context, ClientGuard guard, TimeSpan interval)
         : base("limit counts", context)
     {
-        (_guard, _time, _interval, _minute) = (guard, context.Time, interval, context.Time.GetTimestamp());
+        (_guard, _time, _interval, _minuteStart) = (guard, context.Time, interval, context.Time.GetTimestamp());
 
         Receive<Tick>(_ =>
         {
-            Share();
-            Look();
+            ReplicateCounts();
+            ProcessHits();
         });
         Receive<ClientMessages.GetLimits>(_ => Sender.Tell(new ClientMessages.LimitTable([.. guard.Read().Select(Row)])));
     }
@@ -60,7 +60,7 @@ public sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
         }
     }
 
-    private void Share()
+    private void ReplicateCounts()
     {
         if (!_guard.HasLimits)
             return;
@@ -81,42 +81,42 @@ public sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
         }
     }
 
-    private void Look()
+    private void ProcessHits()
     {
-        if (_time.GetElapsedTime(_minute) >= Minute)
+        if (_time.GetElapsedTime(_minuteStart) >= Minute)
             BeginMinute();
 
-        foreach (var hit in _guard.TakeHits(MostHits))
+        foreach (var hit in _guard.TakeHits(MaxHitsPerInterval))
         {
             if (hit.Limit.Then is LimitAction.Ban ban && hit.Network is { } network)
                 Context.Parent.Tell(new TrafficMessages.BanClient(network, ban.Time, $"{hit.Frontend}: {hit.Limit.Name}, {hit.Limit.Text}"));
 
-            if (_named++ < MostNamed)
+            if (_loggedClients++ < MaxLoggedClients)
             {
                 Log.Warning(
                     "Frontend {0}: {1} is over the limit {2}, {3}: {4}",
                     hit.Frontend, hit.Source, hit.Limit.Name, hit.Limit.Text, hit.Limit.ThenText);
             }
 
-            var count = _over[(hit.Frontend, hit.Limit.Name)] = _over.GetValueOrDefault((hit.Frontend, hit.Limit.Name)) + 1;
+            var count = _hitsThisMinute[(hit.Frontend, hit.Limit.Name)] = _hitsThisMinute.GetValueOrDefault((hit.Frontend, hit.Limit.Name)) + 1;
             if (count == 1)
-                Tell(hit.Frontend, $"a client is over the limit {hit.Limit.Name}, {hit.Limit.Text}: {hit.Limit.ThenText}");
+                RaiseWarning(hit.Frontend, $"a client is over the limit {hit.Limit.Name}, {hit.Limit.Text}: {hit.Limit.ThenText}");
         }
     }
 
     private void BeginMinute()
     {
-        foreach (var ((frontend, limit), count) in _over.Where(over => over.Value > 1))
+        foreach (var ((frontend, limit), count) in _hitsThisMinute.Where(over => over.Value > 1))
         {
             Log.Warning("Frontend {0}: {1} clients came to be over the limit {2} within a minute", frontend, count, limit);
-            Tell(frontend, $"{count} clients came to be over the limit {limit} within a minute");
+            RaiseWarning(frontend, $"{count} clients came to be over the limit {limit} within a minute");
         }
 
-        _over.Clear();
-        (_minute, _named) = (_time.GetTimestamp(), 0);
+        _hitsThisMinute.Clear();
+        (_minuteStart, _loggedClients) = (_time.GetTimestamp(), 0);
     }
 
-    private void Tell(string frontend, string text) => Context.Parent.Tell(new TrafficMessages.FrontendRemarked(frontend, text));
+    private void RaiseWarning(string frontend, string text) => Context.Parent.Tell(new TrafficMessages.FrontendWarning(frontend, text));
 
     private static ClientMessages.LimitRow Row(LimitInfo info) => new(info.Frontend, info.Limit.Name, info.Limit.Text, info.Limit.ThenText, info.Refused);
 

@@ -9,12 +9,12 @@ using HaActors.Net.Status;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// Keeps one frontend open. Created by the traffic supervisor, one per frontend; tells it once whether the frontend could be
-/// opened, and goes on trying while it should be. Stopping it leaves the frontend open: the data plane outlives the actor system.
+/// Keeps one frontend open. Created by the traffic supervisor, one per frontend. Reports once whether the frontend could be opened, and
+/// retries while it should be open. The frontend stays open when the actor stops, because the data plane outlives the actor system.
 /// </summary>
 public sealed class ListenerActor : ReceiveActor, IWithTimers
 {
-    // A port that somebody else took while the frontend was drained may become free at any time.
+    // A port that another process took while the frontend was drained may become free at any time.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -23,15 +23,15 @@ public sealed class ListenerActor : ReceiveActor, IWithTimers
     private readonly NodeProblems _problems;
     private bool _drained;
     private bool _stopped;
-    private string? _failure;   // that was told of
+    private string? _reportedFailure;
 
-    /// <param name="drained">It is not to listen for now.</param>
+    /// <param name="drained">True if the frontend should not listen for now.</param>
     public ListenerActor(FrontendSettings frontend, IDataPlane dataPlane, NodeProblems problems, bool drained)
     {
         (_frontend, _dataPlane, _problems, _drained) = (frontend, dataPlane, problems, drained);
 
         Receive<TrafficMessages.StopAccepting>(_ => Stop());
-        Receive<OverrideTable>(overrides => Drain(overrides.StateOf("", _frontend.Name) != AdminState.Ready));
+        Receive<OverrideTable>(overrides => SetDrained(overrides.StateOf("", _frontend.Name) != AdminState.Ready));
         Receive<TryAgain>(_ => Open());
     }
 
@@ -48,20 +48,20 @@ public sealed class ListenerActor : ReceiveActor, IWithTimers
         Context.Parent.Tell(new TrafficMessages.ListenerResult(_frontend.Name, _drained ? null : Open()));
     }
 
-    /// <summary>Null: it is open; else why it is not.</summary>
+    /// <summary>Opens the frontend. Returns the error, or null on success.</summary>
     private string? Open()
     {
         try
         {
             _dataPlane.OpenFrontend(_frontend);
             _log.Info("Frontend {0} listens on {1} for {2}", _frontend.Name, string.Join(' ', _frontend.Endpoints), _frontend.Backend.Length == 0 ? "its rules" : $"backend {_frontend.Backend}");
-            Remark(null);
+            ReportFailure(null);
             _problems.Clear(LocalStatus.ListenProblem, _frontend.Name);
             return null;
         }
         catch (ListenException refused)
         {
-            Remark(refused.Message);
+            ReportFailure(refused.Message);
             // Each retry renews the problem, so it expires once the frontend is drained or removed.
             _problems.Raise(
                 LocalStatus.ListenProblem, _frontend.Name, $"frontend {_frontend.Name} cannot listen: {refused.Message}", lifetime: RetryInterval * 5);
@@ -70,19 +70,19 @@ public sealed class ListenerActor : ReceiveActor, IWithTimers
         }
     }
 
-    private void Remark(string? failure)
+    private void ReportFailure(string? failure)
     {
-        if (failure == _failure)
+        if (failure == _reportedFailure)
             return;
 
-        _failure = failure;
+        _reportedFailure = failure;
         if (failure is not null)
             _log.Error("Frontend {0} cannot listen: {1}", _frontend.Name, failure);
 
-        Context.Parent.Tell(new TrafficMessages.FrontendRemarked(_frontend.Name, failure is null ? "listens again" : $"cannot listen: {failure}"));
+        Context.Parent.Tell(new TrafficMessages.FrontendWarning(_frontend.Name, failure is null ? "listens again" : $"cannot listen: {failure}"));
     }
 
-    private void Drain(bool drained)
+    private void SetDrained(bool drained)
     {
         if (drained == _drained || _stopped)
             return;
@@ -103,7 +103,7 @@ public sealed class ListenerActor : ReceiveActor, IWithTimers
     private void Close(string cause)
     {
         Timers.Cancel(nameof(TryAgain));
-        _failure = null;
+        _reportedFailure = null;
         _dataPlane.CloseFrontend(_frontend.Name);
         _log.Info("Frontend {0} stopped accepting: {1}", _frontend.Name, cause);
     }

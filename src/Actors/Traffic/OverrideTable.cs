@@ -7,16 +7,16 @@ namespace HaActors.Actors.Traffic;
 /// <summary>The states and weights that operators have given to servers and frontends: a view of the operator intent. Immutable.</summary>
 public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, string Name), TrafficOverride> Entries) : INodeMessage
 {
-    // More than any cluster has servers; a peer must not fill our memory.
-    private const int MostEntries = 100_000;
+    // More than any cluster has servers. Keeps a peer from exhausting memory.
+    private const int MaxEntries = 100_000;
 
-    // An entry has three names of 63 characters at most, and is below 300 bytes in JSON: a message stays far below Akka's maximum-frame-size of
-    // 128000 bytes, above which one is not sent.
-    private const int MostPerMessage = 250;
+    // An entry has three names of at most 63 characters and takes under 300 bytes in JSON. A message thus stays well below Akka's
+    // maximum-frame-size of 128000 bytes, above which it is not sent.
+    private const int MaxPerMessage = 250;
 
     public static readonly OverrideTable Empty = new(ImmutableSortedDictionary<(string, string), TrafficOverride>.Empty);
 
-    /// <summary>Takes in what is newer; the same table if nothing is.</summary>
+    /// <summary>Merges the newer entries. Returns this instance if there are none.</summary>
     public OverrideTable With(IEnumerable<TrafficOverride> entries)
     {
         var merged = Entries.ToBuilder();
@@ -24,7 +24,7 @@ public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, st
         foreach (var entry in entries)
         {
             var known = merged.GetValueOrDefault(entry.Key);
-            if (known is null ? merged.Count < MostEntries : entry.Beats(known))
+            if (known is null ? merged.Count < MaxEntries : entry.Supersedes(known))
             {
                 merged[entry.Key] = entry;
                 changed = true;
@@ -36,20 +36,20 @@ public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, st
 
     /// <summary>Entries as messages for nodes of release 0.1.</summary>
     public static IEnumerable<ClusterMessages.Overrides> Batches(IEnumerable<TrafficOverride> entries) =>
-        entries.Chunk(MostPerMessage).Select(chunk => new ClusterMessages.Overrides([.. chunk]));
+        entries.Chunk(MaxPerMessage).Select(chunk => new ClusterMessages.Overrides([.. chunk]));
 
-    /// <summary>The state in force.</summary>
-    /// <param name="isDisabled">By the configuration, which counts until somebody says a state.</param>
+    /// <summary>Returns the effective admin state.</summary>
+    /// <param name="isDisabled">Disabled in the configuration, which applies until an operator sets a state.</param>
     public AdminState StateOf(string backend, string name, bool isDisabled = false) =>
-        AdminStates.Of(Entries.GetValueOrDefault((backend, name))?.State) ?? (isDisabled ? AdminState.Maint : AdminState.Ready);
+        AdminStates.Parse(Entries.GetValueOrDefault((backend, name))?.State) ?? (isDisabled ? AdminState.Maint : AdminState.Ready);
 
-    /// <summary>The weight in force.</summary>
+    /// <summary>Returns the effective weight.</summary>
     public int WeightOf(string backend, string name, int configured) =>
         Entries.TryGetValue((backend, name), out var entry) && entry.Weight >= 0 ? entry.Weight : configured;
 }
 
 /// <summary>
-/// What operators said, as this process last knew it. Outlives actor systems: a node that was cut off goes on from it. Safe from any thread.
+/// The last overrides known to this process. Outlives actor systems, so a node that was cut off continues with them. Thread-safe.
 /// </summary>
 public sealed class OverrideMemory
 {

@@ -5,8 +5,8 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// What operators and agents want of the servers of one backend, apart from what checks find. As with HAProxy, maintenance, drain and an agent's
-/// "down" hold for the servers that track one, too; weight and maxconn do not.
+/// The states that operators and agents request for the servers of one backend, independent of checks. As in HAProxy, a tracking server
+/// inherits maintenance, drain and an agent's "down", but not weight or maxconn.
 /// </summary>
 internal sealed class ServerAdmin
 {
@@ -19,32 +19,32 @@ internal sealed class ServerAdmin
         var own = backend.Servers.Select(server => new ServerName(backend.Name, server.Name));
         foreach (var server in own.Concat(backend.Servers.SelectMany(server => server.Health.Track)))
         {
-            if (services.Verdicts.Agents.Recall(server.Backend, server.Server) is { } known)
+            if (services.HealthStates.Agents.Get(server.Backend, server.Server) is { } known)
                 _agents[(server.Backend, server.Server)] = known;
         }
     }
 
-    /// <summary>What operators said.</summary>
+    /// <summary>The operator overrides.</summary>
     public OverrideTable Overrides { get; set; }
 
-    /// <summary>Takes in the word of an agent, of a server here or of one that is tracked here.</summary>
-    public void Heard(HealthMessages.AgentSaid said) => _agents[(said.Backend, said.Server)] = said.State;
+    /// <summary>Stores the agent state of a server that belongs to this backend or is tracked by it.</summary>
+    public void SetAgentState(HealthMessages.AgentStateChanged changed) => _agents[(changed.Backend, changed.Server)] = changed.State;
 
     public AdminState StateOf(ServerSettings server)
     {
-        var most = StateOf(_backend, server.Name, server.Disabled);
+        var strictest = StateOf(_backend, server.Name, server.Disabled);
         foreach (var tracked in server.Health.Track)
         {
             var state = StateOf(tracked.Backend, tracked.Server, server.Health.TrackedDisabled.Contains(tracked));
-            if (state > most)
-                most = state;
+            if (state > strictest)
+                strictest = state;
         }
 
-        return most;
+        return strictest;
     }
 
-    /// <summary>Why an agent has it down; null: none does.</summary>
-    public string? DownBy(ServerSettings server)
+    /// <summary>Returns the reason why an agent has marked the server down, or null if none has.</summary>
+    public string? AgentDownReason(ServerSettings server)
     {
         if (AgentOf(_backend, server.Name) is { IsDown: true } own)
             return own.Reason;
@@ -63,12 +63,12 @@ internal sealed class ServerAdmin
 
     public int MaxConnectionsOf(ServerSettings server) => AgentOf(_backend, server.Name).MaxConnections ?? server.MaxConnections;
 
-    // Operators and the agent may both take a server out of service; whoever asks for more has it.
+    // Both operators and the agent can take a server out of service. The stricter state wins.
     private AdminState StateOf(string backend, string server, bool isDisabled)
     {
-        var asked = AgentOf(backend, server).Admin;
-        var told = Overrides.StateOf(backend, server, isDisabled);
-        return asked > told ? asked : told;
+        var fromAgent = AgentOf(backend, server).Admin;
+        var fromOperator = Overrides.StateOf(backend, server, isDisabled);
+        return fromAgent > fromOperator ? fromAgent : fromOperator;
     }
 
     private AgentState AgentOf(string backend, string server) => _agents.GetValueOrDefault((backend, server), AgentState.Initial);

@@ -1,14 +1,16 @@
 namespace HaActors.Actors.Traffic;
 
-/// <summary>How a server has done, as HAProxy's statistics tell it. Maintenance counts as down.</summary>
-/// <param name="Changed">When it last began or ceased to serve, by <see cref="TimeProvider.GetTimestamp"/>; at first, when it was first looked at.</param>
-/// <param name="Serves">Up, and not in maintenance.</param>
+/// <summary>A server's availability history, as in HAProxy's statistics. Maintenance counts as down.</summary>
+/// <param name="Changed">
+/// When it last started or stopped serving, or was first evaluated, from <see cref="TimeProvider.GetTimestamp"/>.
+/// </param>
+/// <param name="Serves">Up and not in maintenance.</param>
 /// <param name="Downs">How often it went down.</param>
-/// <param name="WasDown">How long, up to <paramref name="Changed"/>.</param>
-public sealed record ServerHistory(long Changed, bool Serves, int Downs, TimeSpan WasDown)
+/// <param name="PastDownTime">The total downtime up to <paramref name="Changed"/>.</param>
+public sealed record ServerHistory(long Changed, bool Serves, int Downs, TimeSpan PastDownTime)
 {
-    /// <summary>How long it was down, until now.</summary>
-    public TimeSpan DownTime(TimeProvider time) => Serves ? WasDown : WasDown + time.GetElapsedTime(Changed);
+    /// <summary>Returns the total downtime up to now.</summary>
+    public TimeSpan DownTime(TimeProvider time) => Serves ? PastDownTime : PastDownTime + time.GetElapsedTime(Changed);
 
     internal static ServerHistory After(ServerHistory? before, bool serves, TimeProvider time) =>
         before is null ? new ServerHistory(time.GetTimestamp(), serves, 0, TimeSpan.Zero)

@@ -5,35 +5,35 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// Since when each server of a backend is up, draining or down; for display only. A check says so itself. What overrules it, an agent or a name without
-/// an address, is timed here.
+/// Tracks since when each server of a backend has been up, draining or down; for display only. A check supplies its own time. This class
+/// times the states that override it: an agent's, or an unresolved name.
 /// </summary>
-internal sealed class ServerTimes(BackendSettings backend, VerdictMemory memory, TimeProvider time)
+internal sealed class ServerTimes(BackendSettings backend, HealthStateStore memory, TimeProvider time)
 {
     private readonly DateTimeOffset _started = time.GetUtcNow();
 
-    /// <summary>Takes the state of now; returns since when it is so.</summary>
-    /// <param name="isOverruled">Whatever a check says, the state is another's word.</param>
-    /// <param name="verdict">Since when the check says what it says; null: it says nothing.</param>
-    public DateTimeOffset After(ServerSettings server, HealthState state, bool isOverruled, DateTimeOffset? verdict)
+    /// <summary>Records the current state and returns when it began.</summary>
+    /// <param name="isOverridden">True if the state does not come from the check.</param>
+    /// <param name="checkSince">When the check's current result began, or null if it has none.</param>
+    public DateTimeOffset Update(ServerSettings server, HealthState state, bool isOverridden, DateTimeOffset? checkSince)
     {
-        var known = verdict ?? _started;
+        var known = checkSince ?? _started;
         if (state == HealthState.Starting)
             return known;
 
-        var before = memory.Times.Recall(backend.Name, server.Name);
-        var isSame = before is not null && (before.IsUsable, before.TakesNew) == (state.IsUsable(), state.TakesNew());
-        var since = isSame && (isOverruled || before!.IsOverruled || before.Verdict == verdict) ? before!.Since
-            : isOverruled || before is { IsOverruled: true } ? time.GetUtcNow()
+        var before = memory.Times.Get(backend.Name, server.Name);
+        var isSame = before is not null && (before.IsUsable, before.AcceptsNewSessions) == (state.IsUsable(), state.AcceptsNewSessions());
+        var since = isSame && (isOverridden || before!.IsOverridden || before.CheckSince == checkSince) ? before!.Since
+            : isOverridden || before is { IsOverridden: true } ? time.GetUtcNow()
             : known;
-        var now = new ServerTime(state.IsUsable(), state.TakesNew(), since, isOverruled, verdict);
+        var now = new ServerTime(state.IsUsable(), state.AcceptsNewSessions(), since, isOverridden, checkSince);
         if (now != before)
-            memory.Times.Remember(backend.Name, server, now);
+            memory.Times.Set(backend.Name, server, now);
         return since;
     }
 }
 
-/// <summary>Since when a server is as it is. Kept over reloads.</summary>
-/// <param name="IsOverruled">By an agent, or for want of an address.</param>
-/// <param name="Verdict">Since when its check said the same as at that time; null: there was none.</param>
-internal sealed record ServerTime(bool IsUsable, bool TakesNew, DateTimeOffset Since, bool IsOverruled, DateTimeOffset? Verdict);
+/// <summary>When a server entered its current state. Kept across reloads.</summary>
+/// <param name="IsOverridden">The state comes from an agent or from a missing address.</param>
+/// <param name="CheckSince">When the check's result at that time began, or null if there was none.</param>
+internal sealed record ServerTime(bool IsUsable, bool AcceptsNewSessions, DateTimeOffset Since, bool IsOverridden, DateTimeOffset? CheckSince);

@@ -17,7 +17,7 @@ public sealed class StickTableActor : ReplicatedTableActor<StickEntry>
 
     private const int EntriesPerRead = 1000;
 
-    private const int MostListed = 10_000;
+    private const int MaxListed = 10_000;
 
     // Counting the entries reads every table completely.
     private static readonly TimeSpan SizeCheckDelay = TimeSpan.FromSeconds(10);
@@ -35,9 +35,9 @@ public sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         (_dataPlane, _time, _interval) = (dataPlane, context.Time, interval);
 
         Receive<AdminMessages.GetStickTables>(_ =>
-            Sender.Tell(new AdminMessages.StickTables([.. dataPlane.StickTables().Select(StickWords.Row)])));
+            Sender.Tell(new AdminMessages.StickTables([.. dataPlane.StickTables().Select(StickEntryMapper.Row)])));
         Receive<AdminMessages.GetStickEntries>(List);
-        Receive<Tick>(_ => Share());
+        Receive<Tick>(_ => ReplicateChanges());
         Receive<CheckSizes>(_ => ReportFullTables());
     }
 
@@ -63,7 +63,7 @@ public sealed class StickTableActor : ReplicatedTableActor<StickEntry>
             _unmatched[entry.Backend] = entry;
     }
 
-    private void Share()
+    private void ReplicateChanges()
     {
         if (_unmatched.Count > 0 && _dataPlane.MergeStick(_unmatched.Values).Count < _unmatched.Count)
         {
@@ -103,13 +103,13 @@ public sealed class StickTableActor : ReplicatedTableActor<StickEntry>
 
         var rows = ImmutableArray.CreateBuilder<AdminMessages.StickRow>();
         var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        for (var from = StickCursor.Start; from is not null && rows.Count < MostListed;)
+        for (var from = StickCursor.Start; from is not null && rows.Count < MaxListed;)
         {
-            var page = _dataPlane.ReadStick(query.Backend, from, MostListed);
+            var page = _dataPlane.ReadStick(query.Backend, from, MaxListed);
             rows.AddRange(page.Entries
                 .Where(entry => (query.Key ?? entry.Key) == entry.Key && (query.Server ?? entry.Server) == entry.Server)
-                .Take(MostListed - rows.Count)
-                .Select(entry => StickWords.Row(entry, table.Settings, now)));
+                .Take(MaxListed - rows.Count)
+                .Select(entry => StickEntryMapper.Row(entry, table.Settings, now)));
             from = page.Next;
         }
 

@@ -3,8 +3,9 @@ using HaActors.Net.Proxy;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// What nodes tell each other of the traffic of a frontend, backend or server: the place of each number in
-/// <see cref="Messages.ClusterMessages.ServerSessions.Counts"/>. All only grow. New ones come at the end: nodes of other versions read them, too.
+/// The traffic counters that nodes exchange for a frontend, backend or server, as indices into
+/// <see cref="Messages.ClusterMessages.ServerSessions.Counts"/>. All are monotonic. Add new ones at the end, because other versions read
+/// them too.
 /// </summary>
 public enum TrafficCount
 {
@@ -14,10 +15,10 @@ public enum TrafficCount
     /// <summary>Bytes to clients.</summary>
     BytesOut,
 
-    /// <summary>Requests of mode http.</summary>
+    /// <summary>Requests in mode http.</summary>
     Requests,
 
-    /// <summary>Answers by class of status; the last had none, or none of HTTP's.</summary>
+    /// <summary>Responses by status class. The "other" class has no status, or one that HTTP does not define.</summary>
     Answers1xx,
     Answers2xx,
     Answers3xx,
@@ -28,13 +29,13 @@ public enum TrafficCount
     /// <summary>Requests that a rule denied.</summary>
     Denied,
 
-    /// <summary>Clients' requests that were none.</summary>
+    /// <summary>Malformed client requests.</summary>
     BadRequests,
 
-    /// <summary>Connections to servers that failed; for a backend also what found no server.</summary>
+    /// <summary>Failed connections to servers. For a backend, also the sessions that found no server.</summary>
     ConnectErrors,
 
-    /// <summary>Answers that broke off or broke the rules.</summary>
+    /// <summary>Truncated or invalid responses.</summary>
     BadAnswers,
 
     /// <summary>Connection attempts after the first.</summary>
@@ -43,7 +44,7 @@ public enum TrafficCount
     /// <summary>Sessions that went to another server instead.</summary>
     Redispatches,
 
-    /// <summary>Milliseconds until the answers, together.</summary>
+    /// <summary>The sum of the response times, in milliseconds.</summary>
     LatencyTotal,
 
     /// <summary>The first of <see cref="ExchangeCounters.Latencies"/>; the others follow.</summary>

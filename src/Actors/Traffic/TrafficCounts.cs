@@ -3,24 +3,24 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Actors.Traffic;
 
-/// <summary>Numbers by <see cref="TrafficCount"/>.</summary>
+/// <summary>Builds and reads counter arrays indexed by <see cref="TrafficCount"/>.</summary>
 public static class TrafficCounts
 {
     public static readonly ImmutableArray<long> None = [];
 
-    public static ImmutableArray<long> Of(FrontendCounters read) => Listed(
+    public static ImmutableArray<long> Of(FrontendCounters read) => TrimTrailingZeros(
     [
         read.BytesIn, read.BytesOut, read.Requests, .. read.Answers, read.Denied, read.BadRequests + read.OutcomeOf(SessionOutcome.BadHeader),
     ]);
 
-    public static ImmutableArray<long> Of(ServerCounters read) => Listed(
+    public static ImmutableArray<long> Of(ServerCounters read) => TrimTrailingZeros(
     [
         read.BytesIn, read.BytesOut, read.Exchanges.Requests, .. read.Exchanges.Answers, 0, 0, read.ConnectErrors, read.Exchanges.BadAnswers,
         read.Retries, read.Redispatches, read.Exchanges.LatencyTotal, .. read.Exchanges.Latencies,
     ]);
 
-    /// <param name="servers">The backend's, also those that it had before.</param>
-    public static ImmutableArray<long> Of(BackendCounters read, IReadOnlyCollection<ServerCounters> servers) => Listed(
+    /// <param name="servers">The backend's servers, including removed ones.</param>
+    public static ImmutableArray<long> Of(BackendCounters read, IReadOnlyCollection<ServerCounters> servers) => TrimTrailingZeros(
     [
         servers.Sum(server => server.BytesIn), servers.Sum(server => server.BytesOut), read.Exchanges.Requests, .. read.Exchanges.Answers,
         read.Exchanges.Denied, 0, servers.Sum(server => server.ConnectErrors) + read.Exchanges.NoServer, read.Exchanges.BadAnswers,
@@ -28,7 +28,7 @@ public static class TrafficCounts
         .. read.Exchanges.Latencies,
     ]);
 
-    /// <summary>0: nothing was counted, or the node does not know of it.</summary>
+    /// <summary>Returns 0 if nothing was counted or the node does not have this counter.</summary>
     public static long Of(this ImmutableArray<long> counts, TrafficCount count) => (int)count < counts.Length ? counts[(int)count] : 0;
 
     public static ImmutableArray<long> Plus(this ImmutableArray<long> counts, ImmutableArray<long> more)
@@ -37,6 +37,6 @@ public static class TrafficCounts
         return shorter.IsEmpty ? longer : [.. longer.Select((count, i) => i < shorter.Length ? count + shorter[i] : count)];
     }
 
-    // Most have no errors, and no answer is late: what follows the last number goes without saying.
-    private static ImmutableArray<long> Listed(ReadOnlySpan<long> counts) => [.. counts.TrimEnd(0L)];
+    // Most entries have no errors and no slow responses, so trailing zeros are omitted.
+    private static ImmutableArray<long> TrimTrailingZeros(ReadOnlySpan<long> counts) => [.. counts.TrimEnd(0L)];
 }

@@ -5,15 +5,15 @@ using HaActors.Net.Proxy;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// What a node tells the others of its traffic: an entry for every server, for every backend as a whole, and for every frontend. Those of a backend that
-/// nobody uses, as most are on a large site, are made once.
+/// Builds the traffic entries that a node sends to its peers: one per server, backend and frontend. The entries of idle backends, the
+/// majority on a large site, are cached.
 /// </summary>
 internal sealed class TrafficEntries
 {
-    private readonly Dictionary<string, Unused> _unused = [];
+    private readonly Dictionary<string, IdleBackend> _idleBackends = [];
 
-    /// <param name="backends">Sessions of the servers that are configured.</param>
-    /// <returns>By backend; those of the empty name are frontends.</returns>
+    /// <param name="backends">The sessions of the configured servers.</param>
+    /// <returns>The entries by backend. The empty name holds the frontends.</returns>
     public IEnumerable<(string Backend, IReadOnlyCollection<ClusterMessages.ServerSessions> Entries)> Of(
         IEnumerable<TrafficMessages.BackendTraffic> backends, DataPlaneCounters counters)
     {
@@ -23,7 +23,7 @@ internal sealed class TrafficEntries
         {
             var read = byName.GetValueOrDefault(backend.Backend);
             var isQuiet = read is { Rate: 0, Waiting: 0 } && ReferenceEquals(read.Exchanges, ExchangeCounters.None);
-            if (isQuiet && _unused.TryGetValue(backend.Backend, out var known) && ReferenceEquals(known.Said, backend) && known.Servers == read!.Servers)
+            if (isQuiet && _idleBackends.TryGetValue(backend.Backend, out var known) && ReferenceEquals(known.Source, backend) && known.Servers == read!.Servers)
             {
                 yield return (backend.Backend, known.Entries);
                 continue;
@@ -31,15 +31,15 @@ internal sealed class TrafficEntries
 
             var used = read?.Servers.Where(IsUsed).ToDictionary(server => server.Server) ?? [];
             var entries = EntriesOf(backend, read, used);
-            _unused.Remove(backend.Backend);
+            _idleBackends.Remove(backend.Backend);
             if (isQuiet && used.Count == 0)
-                _unused[backend.Backend] = new Unused(backend, read!.Servers, entries);
+                _idleBackends[backend.Backend] = new IdleBackend(backend, read!.Servers, entries);
             yield return (backend.Backend, entries);
         }
     }
 
-    /// <summary>Without the servers that have carried nothing.</summary>
-    public static ImmutableArray<ClusterMessages.ServerSessions> WorthTelling(string backend, ImmutableArray<ClusterMessages.ServerSessions> entries) =>
+    /// <summary>Removes the servers that have had no traffic.</summary>
+    public static ImmutableArray<ClusterMessages.ServerSessions> WithoutUnusedServers(string backend, ImmutableArray<ClusterMessages.ServerSessions> entries) =>
         backend.Length == 0 ? entries : entries.RemoveAll(entry => entry is { Server.Length: > 0, Sessions: 0, Total: 0, Waiting: 0, Counts: null });
 
     private static ClusterMessages.ServerSessions[] EntriesOf(
@@ -77,8 +77,8 @@ internal sealed class TrafficEntries
             Counts = TrafficCounts.Of(read, servers),
         };
 
-    // All but the last, which is the time until the end.
+    // Sums all timers except the last, which is the total time.
     private static long LatencyOf(ExchangeCounters read) => read.Times.Take(ExchangeCounters.None.Times.Length - 1).Sum(time => time.Average);
 
-    private sealed record Unused(TrafficMessages.BackendTraffic Said, ImmutableArray<ServerCounters> Servers, ClusterMessages.ServerSessions[] Entries);
+    private sealed record IdleBackend(TrafficMessages.BackendTraffic Source, ImmutableArray<ServerCounters> Servers, ClusterMessages.ServerSessions[] Entries);
 }

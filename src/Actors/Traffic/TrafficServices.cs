@@ -8,5 +8,5 @@ namespace HaActors.Actors.Traffic;
 
 /// <summary>What the actors of frontends and backends depend on.</summary>
 public sealed record TrafficServices(
-    IDataPlane DataPlane, IHostNames Names, VerdictMemory Verdicts, OverrideMemory Overrides, NotifyQueues Notify, NodeProblems Problems,
+    IDataPlane DataPlane, IHostNames Names, HealthStateStore HealthStates, OverrideMemory Overrides, NotifyQueues Notify, NodeProblems Problems,
     TimeProvider Time);

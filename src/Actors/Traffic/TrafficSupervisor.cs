@@ -10,19 +10,19 @@ using HaActors.Net.Proxy;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// Owns the backends, their connection handlers and the listeners, and reads the data plane's counters for all of them at once.
-/// One per node, created by the guardian.
+/// Owns the backends, their connection handlers and the listeners, and reads the data plane's counters for all of them in one poll. One per
+/// node, created by the guardian.
 /// </summary>
 public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 {
-    // While draining, the end of the last session shall be seen soon.
+    // Polls faster while draining, to notice the end of the last session quickly.
     private static readonly TimeSpan DrainReadInterval = TimeSpan.FromMilliseconds(100);
 
-    // For a terminal; whoever looks for one of more sessions narrows the question.
-    private const int MostListed = 10_000;
+    // Enough for a terminal. With more sessions, the operator narrows the filter.
+    private const int MaxListed = 10_000;
 
-    // Of a backend that nobody uses, a reading is news only for who has begun anew.
-    private const int ReadingsPerRepeat = 10;
+    // Unchanged counters are sent only on every tenth poll. The repeat lets a restarted actor catch up.
+    private const int PollsPerResend = 10;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly TrafficServices _services;
@@ -34,12 +34,12 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly List<FrontendSettings> _waiting = [];
     private readonly HashSet<string> _unchecked = [];       // backends with a server that awaits its first check
     private readonly Dictionary<string, string?> _results = [];
-    private readonly HashSet<string> _troubled = [];        // frontends whose present listeners have failed once
-    private readonly ShortageNews _shortages;
+    private readonly HashSet<string> _failedFrontends = [];        // frontends whose current listeners have failed at least once
+    private readonly ResourceWarnings _resourceWarnings;
     private readonly Http2Warnings _http2Warnings;
     private readonly Dictionary<string, ImmutableArray<ServerCounters>> _read = [];
     private ServiceSettings _settings;
-    private IActorRef? _drainAsker;
+    private IActorRef? _drainRequester;
     private int _drainPending;
     private long _killed;
     private int _readings;
@@ -48,31 +48,31 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     public TrafficSupervisor(ServiceSettings settings, TrafficServices services, NodeTimings timings)
     {
         (_settings, _services, _timings) = (settings, services, timings);
-        _shortages = new ShortageNews(services.Time);
+        _resourceWarnings = new ResourceWarnings(services.Time);
         _http2Warnings = new Http2Warnings(services.Time);
 
-        // A check may have spoken of a backend just before a reload took that away.
+        // A check result may arrive for a backend that a reload has just removed.
         Receive<HealthMessages.ServerChecked>(result => _backends.GetValueOrDefault(result.Backend)?.Tell(result));
         Receive<OverrideTable>(SetOverrides);
-        Receive<HealthMessages.AgentSaid>(AgentSaid);
-        Receive<HealthMessages.BackendChanged>(BackendChanged);
+        Receive<HealthMessages.AgentStateChanged>(OnAgentStateChanged);
+        Receive<HealthMessages.BackendChanged>(OnBackendChanged);
         Receive<HealthMessages.TrafficErrors>(errors => Context.Parent.Tell(errors));
-        Receive<WaitedForVerdicts>(_ => ListenAnyway());
+        Receive<FirstCheckTimedOut>(_ => StartWaitingListeners());
         Receive<TrafficMessages.BackendTraffic>(traffic => Context.Parent.Tell(traffic));
-        Receive<TrafficMessages.ListenerResult>(ListenerTried);
-        Receive<TrafficMessages.FrontendRemarked>(ListenerRemarked);
-        Receive<EventMessages.Warned>(warned => Context.Parent.Tell(warned));
+        Receive<TrafficMessages.ListenerResult>(OnListenerResult);
+        Receive<TrafficMessages.FrontendWarning>(OnListenerWarning);
+        Receive<EventMessages.WarningRaised>(warned => Context.Parent.Tell(warned));
         Receive<TrafficMessages.StopAccepting>(StopAccepting);
         Receive<TrafficMessages.DrainSessions>(Drain);
-        Receive<TrafficMessages.SessionsDrained>(Drained);
-        Receive<ClusterPicture>(picture => SetStopping(picture.IsWithdrawn(_settings.Node.Name)));
-        Receive<ReadCounters>(_ => Read());
+        Receive<TrafficMessages.SessionsDrained>(OnSessionsDrained);
+        Receive<ClusterSnapshot>(snapshot => SetStopping(snapshot.IsWithdrawn(_settings.Node.Name)));
+        Receive<ReadCounters>(_ => PollCounters());
         Receive<AdminMessages.GetSessions>(List);
         Receive<AdminMessages.KillSessions>(Kill);
-        Receive<AdminMessages.ForgetMost>(_ => ForgetMost());
-        Receive<ReloadMessages.EndBackends>(End);
-        Receive<ReloadMessages.BackendsReplaced>(Replace);
-        Receive<Terminated>(_children.Ended);
+        Receive<AdminMessages.ResetPeaks>(_ => ResetPeaks());
+        Receive<ReloadMessages.StopBackends>(OnStopBackends);
+        Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
+        Receive<Terminated>(_children.OnTerminated);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -84,14 +84,14 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        // Before anybody can connect.
-        _services.DataPlane.Guard.Use(_settings.Clients);
-        _services.DataPlane.Guard.Keep(_settings.Frontends.Select(frontend => frontend.Name));
-        Begin(_settings.Backends);
+        // Must happen before any client can connect.
+        _services.DataPlane.Guard.ApplyLists(_settings.Clients);
+        _services.DataPlane.Guard.RetainFrontends(_settings.Frontends.Select(frontend => frontend.Name));
+        StartChildren(_settings.Backends);
     }
 
     /// <summary>Starts the actors of these backends, and the listeners that are missing.</summary>
-    private void Begin(IEnumerable<BackendSettings> backends)
+    private void StartChildren(IEnumerable<BackendSettings> backends)
     {
         var before = _services.DataPlane.Read();
         var known = before.Backends.Select(backend => backend.Backend).ToHashSet();
@@ -109,22 +109,22 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         foreach (var frontend in _settings.Frontends.Where(frontend => !_listeners.ContainsKey(frontend.Name) && !_waiting.Exists(each => each.Name == frontend.Name)))
         {
             _results.Remove(frontend.Name);
-            _troubled.Remove(frontend.Name);
+            _failedFrontends.Remove(frontend.Name);
             if ((open.Contains(frontend.Name) || frontend.Binds.Any(bind => ports.Contains(bind.Port))) && _unchecked.Any(frontend.Serves))
                 _waiting.Add(frontend);
             else
                 Listen(frontend);
         }
 
-        TellIfListening();
+        NotifyIfListenersReady();
         _readings = 0;
-        Timers.StartSingleTimer(nameof(WaitedForVerdicts), WaitedForVerdicts.Instance, _timings.FirstVerdictsTimeout);
+        Timers.StartSingleTimer(nameof(FirstCheckTimedOut), FirstCheckTimedOut.Instance, _timings.FirstCheckTimeout);
         Timers.StartPeriodicTimer(nameof(ReadCounters), ReadCounters.Instance, TimeSpan.Zero, _timings.CountersInterval);
     }
 
-    private void End(ReloadMessages.EndBackends order)
+    private void OnStopBackends(ReloadMessages.StopBackends command)
     {
-        foreach (var backend in order.Backends)
+        foreach (var backend in command.Backends)
         {
             _backends.Remove(backend);
             _handlers.Remove(backend);
@@ -132,21 +132,21 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             _unchecked.Remove(backend);
         }
 
-        // Who could not listen is asked anew: the answer to a reload says what is not in force.
+        // Restarts failed listeners too, so that the reload's reply lists everything that could not be applied.
         var ending = new List<IActorRef>();
-        foreach (var frontend in _settings.Frontends.Where(each => order.Backends.Contains(each.Backend) || _troubled.Contains(each.Name)))
+        foreach (var frontend in _settings.Frontends.Where(each => command.Backends.Contains(each.Backend) || _failedFrontends.Contains(each.Name)))
         {
             if (_listeners.Remove(frontend.Name, out var listener))
                 ending.Add(listener);
         }
 
-        _children.End(order.Backends, ending);
+        _children.Stop(command.Backends, ending);
     }
 
-    private void Replace(ReloadMessages.BackendsReplaced replaced)
+    private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
     {
         _settings = replaced.Next;
-        Begin(replaced.Fresh);
+        StartChildren(replaced.BackendsToStart);
     }
 
     private void Listen(FrontendSettings frontend) => _listeners[frontend.Name] = _children.Start(
@@ -154,7 +154,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         $"listener-{frontend.Name}",
         frontend.Backend);
 
-    private void BackendChanged(HealthMessages.BackendChanged changed)
+    private void OnBackendChanged(HealthMessages.BackendChanged changed)
     {
         Context.Parent.Tell(changed);
         if (changed.Servers.All(server => server.State != HealthState.Starting) && _unchecked.Remove(changed.Backend))
@@ -167,19 +167,19 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         }
     }
 
-    private void ListenAnyway()
+    private void StartWaitingListeners()
     {
         _waiting.ForEach(Listen);
         _waiting.Clear();
         _unchecked.Clear();
     }
 
-    /// <summary>Also for the backends whose servers track that one.</summary>
-    private void AgentSaid(HealthMessages.AgentSaid said)
+    /// <summary>Forwards an agent's state to its backend and to the backends whose servers track that server.</summary>
+    private void OnAgentStateChanged(HealthMessages.AgentStateChanged message)
     {
-        var server = new ServerName(said.Backend, said.Server);
-        foreach (var backend in _settings.Backends.Where(each => each.Name == said.Backend || each.Servers.Any(tracker => tracker.Health.Track.Contains(server))))
-            _backends.GetValueOrDefault(backend.Name)?.Tell(said);
+        var server = new ServerName(message.Backend, message.Server);
+        foreach (var backend in _settings.Backends.Where(each => each.Name == message.Backend || each.Servers.Any(tracker => tracker.Health.Track.Contains(server))))
+            _backends.GetValueOrDefault(backend.Name)?.Tell(message);
     }
 
     private void SetOverrides(OverrideTable overrides)
@@ -188,19 +188,19 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             child.Tell(overrides);
     }
 
-    private void ListenerRemarked(TrafficMessages.FrontendRemarked said)
+    private void OnListenerWarning(TrafficMessages.FrontendWarning message)
     {
-        _troubled.Add(said.Frontend);
-        Context.Parent.Tell(said);
+        _failedFrontends.Add(message.Frontend);
+        Context.Parent.Tell(message);
     }
 
-    private void ListenerTried(TrafficMessages.ListenerResult result)
+    private void OnListenerResult(TrafficMessages.ListenerResult result)
     {
         _results[result.Frontend] = result.Failure;
-        TellIfListening();
+        NotifyIfListenersReady();
     }
 
-    private void TellIfListening()
+    private void NotifyIfListenersReady()
     {
         if (_results.Count == _settings.Frontends.Length)
             Context.Parent.Tell(new TrafficMessages.ListenersReady([.. _results.Values.OfType<string>()]));
@@ -215,7 +215,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     private void StopAccepting(TrafficMessages.StopAccepting stop)
     {
-        ListenAnyway();
+        StartWaitingListeners();
         foreach (var listener in _listeners.Values)
             listener.Tell(stop);
     }
@@ -229,7 +229,7 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             select new FrontendCounters(name, 0, 0, 0, 0, 0)),
     };
 
-    private void Read()
+    private void PollCounters()
     {
         var timestamp = _services.Time.GetTimestamp();
         var counters = _services.DataPlane.Read();
@@ -239,18 +239,18 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             counters.Frontends.Sum(frontend => frontend.BytesOut)));
         foreach (var frontend in counters.Frontends)
         {
-            foreach (var shortage in _shortages.Of(frontend, counters, timestamp))
-                Remark(frontend.Frontend, shortage);
+            foreach (var shortage in _resourceWarnings.Of(frontend, counters, timestamp))
+                WarnFrontend(frontend.Frontend, shortage);
         }
 
-        foreach (var shortage in _shortages.OfNode(counters, timestamp))
-            Warn(shortage);
+        foreach (var shortage in _resourceWarnings.OfNode(counters, timestamp))
+            WarnNode(shortage);
         // Logged only. Any client can cause these, so they stay out of the event history.
         foreach (var warning in _http2Warnings.Select(counters.Http2Violations, timestamp))
             _log.Warning("{0}", warning);
         var backends = counters.Backends.ToDictionary(backend => backend.Backend);
         Context.Parent.Tell(new TrafficMessages.AllCountersRead(WithUnopenedFrontends(counters)));
-        var isForAll = _drainAsker is not null || _readings++ % ReadingsPerRepeat == 0;
+        var isForAll = _drainRequester is not null || _readings++ % PollsPerResend == 0;
         foreach (var (backend, handler) in _handlers)
         {
             var servers = backends.GetValueOrDefault(backend)?.Servers ?? [];
@@ -261,73 +261,73 @@ public sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         }
     }
 
-    private void Remark(string frontend, string sentence)
+    private void WarnFrontend(string frontend, string text)
     {
-        _log.Warning("Frontend {0}: {1}", frontend, sentence);
-        Context.Parent.Tell(new TrafficMessages.FrontendRemarked(frontend, sentence));
+        _log.Warning("Frontend {0}: {1}", frontend, text);
+        Context.Parent.Tell(new TrafficMessages.FrontendWarning(frontend, text));
     }
 
-    private void Warn(string sentence)
+    private void WarnNode(string text)
     {
-        _log.Warning("This node: {0}", sentence);
-        Context.Parent.Tell(new EventMessages.Warned(_settings.Node.Name, sentence));
+        _log.Warning("This node: {0}", text);
+        Context.Parent.Tell(new EventMessages.WarningRaised(_settings.Node.Name, text));
     }
 
     private void List(AdminMessages.GetSessions query) => Sender.Tell(new AdminMessages.SessionTable(
     [
-        .. _services.DataPlane.Sessions(query.Which, MostListed).Select(session => new AdminMessages.SessionRow(
+        .. _services.DataPlane.Sessions(query.Which, MaxListed).Select(session => new AdminMessages.SessionRow(
             session.Id,
             session.Client.ToString(),
             session.Frontend,
             session.Backend,
             session.Server,
-            Words.Of(session.Phase),
+            DisplayText.Of(session.Phase),
             Math.Round(session.Age.TotalSeconds, 1),
             session.BytesIn,
             session.BytesOut)),
     ]));
 
-    private void Kill(AdminMessages.KillSessions order)
+    private void Kill(AdminMessages.KillSessions command)
     {
-        var killed = _services.DataPlane.KillSessions(order.Which);
-        _log.Info("{0} sessions ended by an operator: {1}", killed, order.Which);
+        var killed = _services.DataPlane.KillSessions(command.Which);
+        _log.Info("{0} sessions ended by an operator: {1}", killed, command.Which);
         Sender.Tell(new AdminMessages.ChangeResult(killed > 0, killed > 0 ? $"{killed} sessions ended" : "there is no such session on this node"));
     }
 
-    private void ForgetMost()
+    private void ResetPeaks()
     {
-        _services.DataPlane.ForgetMost();
+        _services.DataPlane.ResetPeaks();
         Sender.Tell(new AdminMessages.ChangeResult(true, "begun anew"));
     }
 
     private void Drain(TrafficMessages.DrainSessions drain)
     {
-        (_drainAsker, _drainPending, _killed) = (Sender, _handlers.Count, 0);
+        (_drainRequester, _drainPending, _killed) = (Sender, _handlers.Count, 0);
         foreach (var handler in _handlers.Values)
             handler.Tell(drain);
 
         Timers.StartPeriodicTimer(nameof(ReadCounters), ReadCounters.Instance, TimeSpan.Zero, DrainReadInterval);
-        AnswerIfDrained();
+        ReplyIfDrained();
     }
 
-    private void Drained(TrafficMessages.SessionsDrained drained)
+    private void OnSessionsDrained(TrafficMessages.SessionsDrained drained)
     {
         (_drainPending, _killed) = (_drainPending - 1, _killed + drained.Killed);
-        AnswerIfDrained();
+        ReplyIfDrained();
     }
 
-    private void AnswerIfDrained()
+    private void ReplyIfDrained()
     {
         if (_drainPending == 0)
         {
-            _drainAsker?.Tell(new TrafficMessages.SessionsDrained(_killed));
-            _drainAsker = null;
+            _drainRequester?.Tell(new TrafficMessages.SessionsDrained(_killed));
+            _drainRequester = null;
         }
     }
 
-    private sealed class WaitedForVerdicts : INodeMessage
+    private sealed class FirstCheckTimedOut : INodeMessage
     {
-        public static readonly WaitedForVerdicts Instance = new();
+        public static readonly FirstCheckTimedOut Instance = new();
     }
 
     private sealed class ReadCounters : INodeMessage

@@ -13,8 +13,8 @@ public sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.Tr
     internal const int ServersPerReport = 64;
 
     private readonly ReplicationContext _context;
-    private readonly SessionBook _totals;
-    private readonly long _began;
+    private readonly ClusterTrafficTotals _totals;
+    private readonly long _startedAtUnixMs;
     private readonly TimeSpan _interval;
     private readonly long _incarnation = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress.Uid;
     private readonly Dictionary<string, TrafficMessages.BackendTraffic> _backends = [];
@@ -23,25 +23,25 @@ public sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.Tr
     private DataPlaneCounters _counters = new([], []);
     private long _version;
 
-    public TrafficTotalsActor(ReplicationContext context, SessionBook totals, long began, TimeSpan interval)
+    public TrafficTotalsActor(ReplicationContext context, ClusterTrafficTotals totals, long startedAtUnixMs, TimeSpan interval)
         : base("traffic totals", context)
     {
-        (_context, _totals, _began, _interval) = (context, totals, began, interval);
+        (_context, _totals, _startedAtUnixMs, _interval) = (context, totals, startedAtUnixMs, interval);
 
         Receive<TrafficMessages.BackendTraffic>(traffic => _backends[traffic.Backend] = traffic);
         Receive<TrafficMessages.AllCountersRead>(read => _counters = read.Counters);
         Receive<Tick>(_ => Report());
     }
 
-    /// <param name="began">When this process started counting, in milliseconds since 1970.</param>
-    public static Props Props(ReplicationContext context, SessionBook totals, long began, TimeSpan interval) =>
-        Akka.Actor.Props.Create(() => new TrafficTotalsActor(context, totals, began, interval));
+    /// <param name="startedAtUnixMs">When this process started counting, in milliseconds since 1970.</param>
+    public static Props Props(ReplicationContext context, ClusterTrafficTotals totals, long startedAtUnixMs, TimeSpan interval) =>
+        Akka.Actor.Props.Create(() => new TrafficTotalsActor(context, totals, startedAtUnixMs, interval));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
 
     // Only this node's reports: those of two processes of one node have no order, so a relayed old one could replace a current one.
     protected override IEnumerable<ClusterMessages.TrafficReport> ReadAll() =>
-        [.. _totals.Reports.Where(report => report.Node == _context.Node && report.Began == _began)];
+        [.. _totals.Reports.Where(report => report.Node == _context.Node && report.Began == _startedAtUnixMs)];
 
     protected override bool IsValid(ClusterMessages.TrafficReport entry) =>
         entry is { Servers.IsDefault: false, Piece: { Number: >= 0, Rest: >= 0 } } && entry.Servers.All(server => server is not null);
@@ -49,16 +49,16 @@ public sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.Tr
     protected override void Merge(IReadOnlyList<ClusterMessages.TrafficReport> entries)
     {
         foreach (var report in entries)
-            _totals.Take(report);
+            _totals.Merge(report);
     }
 
-    protected override void OnPicture(ClusterPicture picture)
+    protected override void OnSnapshot(ClusterSnapshot snapshot)
     {
-        if (picture.View.Nodes.IsEmpty)
+        if (snapshot.View.Nodes.IsEmpty)
             return;
 
-        foreach (var gone in _totals.Reports.Select(report => report.Node).Except([_context.Node, .. picture.View.Nodes.Keys]).ToArray())
-            _totals.Close(gone);
+        foreach (var gone in _totals.Reports.Select(report => report.Node).Except([_context.Node, .. snapshot.View.Nodes.Keys]).ToArray())
+            _totals.ClearSessions(gone);
     }
 
     private void Report()
@@ -78,15 +78,15 @@ public sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.Tr
             new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before) { CountsBefore = _totals.CountsBefore });
     }
 
-    // Split before unused servers are omitted. Otherwise a server could move between pieces and be missing from both for a moment.
+    // Split before unused servers are omitted. Otherwise a server could move between pages and be missing from both for a moment.
     private IEnumerable<ClusterMessages.TrafficReport> Reports(
         string backend, IReadOnlyCollection<ClusterMessages.ServerSessions> entries) =>
         from piece in ClusterMessages.Piece.Of(entries, ServersPerReport)
-        let used = TrafficEntries.WorthTelling(backend, piece.Entries)
+        let used = TrafficEntries.WithoutUnusedServers(backend, piece.Entries)
         select new ClusterMessages.TrafficReport(_context.Node, _incarnation, _version, backend, used)
         {
             Piece = piece.Piece,
-            Began = _began,
+            Began = _startedAtUnixMs,
         };
 
     private sealed class Tick : INodeMessage

@@ -25,7 +25,7 @@ internal static class UncheckedServers
     public static bool AwaitsActive(IEnumerable<ServerCandidate> servers)
     {
         var active = servers.Where(server => !server.Settings.Backup).ToList();
-        return !active.Exists(server => server is { IsUsable: true, TakesNew: true })
+        return !active.Exists(server => server is { IsUsable: true, AcceptsNewSessions: true })
             && active.Exists(server => server is { State: HealthState.Starting, Admin: AdminState.Ready, Weight: > 0 });
     }
 }

@@ -5,22 +5,23 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// What this node asks of the redundancy engine for one VIP: its place in the ranking, lowered until the move to it is prepared, raised while it
-/// waits as Master to be relieved. Immutable; each method gives the next value, which the VIP actor makes true.
+/// The priority that this node requests from the redundancy engine for one VIP. It follows the node's rank, is lowered until a move to this
+/// node is prepared, and is raised while the node waits as Master for a handover. Immutable: each method returns the next value, which the
+/// VIP actor applies.
 /// </summary>
 public sealed record DesiredState
 {
-    /// <summary>Before anybody has said what the node's place is.</summary>
-    public static readonly DesiredState Nothing = new();
+    /// <summary>The state before the first preference arrives.</summary>
+    public static readonly DesiredState Initial = new();
 
     private DesiredState()
     {
     }
 
-    /// <summary>What the engine is to be told; null: nothing yet.</summary>
-    public VipOrder? Order { get; private init; }
+    /// <summary>The command for the engine, or null if there is none yet.</summary>
+    public VipCommand? Command { get; private init; }
 
-    /// <summary>How far the move to this node is prepared with the present owner.</summary>
+    /// <summary>The progress of the handover with the current owner.</summary>
     public Preparation Preparation { get; private init; }
 
     /// <summary>True if this node is Master and gives the VIP up unless a handover happens in time.</summary>
@@ -29,12 +30,12 @@ public sealed record DesiredState
     /// <summary>True if the last preparation did not lead to a move although the VIP has a known owner.</summary>
     public bool IsRetryPending => Preparation == Preparation.NotAgreed && Preference?.Owner is not null;
 
-    /// <summary>Whether it had no link since it last took part, so that it may not have heard yet who owns the VIP now.</summary>
+    /// <summary>True if the node lost its link since it last took part in the election, so it may not know the current owner yet.</summary>
     public bool WasCutOff { get; private init; }
 
     private VipMessages.SetPreference? Preference { get; init; }
 
-    // Null: the machine has not spoken.
+    // Null until the state machine first reports.
     private VipState? State { get; init; }
 
     private bool IsDelayed { get; init; }
@@ -46,11 +47,11 @@ public sealed record DesiredState
     // A better-ranked successor may be a few milliseconds late, and must still be able to win.
     private bool IsElectionOpen { get; init; }
 
-    // Has been Master in its present place: what it loses after that is lost as any other node would lose it.
-    private bool HasRelieved { get; init; }
+    // True once the node has been Master with its current preference. If it loses the VIP after that, it gets no second forced takeover.
+    private bool HasBeenMaster { get; init; }
 
-    /// <summary>The node's place in the ranking is another; this value itself if it means the same.</summary>
-    public DesiredState Placed(VipMessages.SetPreference preference) => preference.IsAs(Preference)
+    /// <summary>Applies a new preference. Returns this instance if it is equivalent to the current one.</summary>
+    public DesiredState WithPreference(VipMessages.SetPreference preference) => preference.IsEquivalentTo(Preference)
         ? this
         : (this with
         {
@@ -59,13 +60,13 @@ public sealed record DesiredState
             Preparation = preference.UntilPrepared is null || preference.MustWait || IsOutdatedBy(preference)
                 ? Preparation.NotAsked
                 : Preparation,
-            HasRelieved = State == VipState.Master,
-        }).Decided();
+            HasBeenMaster = State == VipState.Master,
+        }).Recompute();
 
     /// <summary>The machine has entered a state.</summary>
     /// <param name="isDelayed">Whether <c>preempt-delay</c> runs from now on.</param>
     /// <param name="isFailover">True if this node has just replaced a failed owner. <see cref="ElectionClosed"/> must follow.</param>
-    public DesiredState Entered(VipState state, bool isDelayed, bool isFailover = false)
+    public DesiredState OnStateEntered(VipState state, bool isDelayed, bool isFailover = false)
     {
         var next = this with
         {
@@ -73,44 +74,44 @@ public sealed record DesiredState
             IsDelayed = isDelayed,
             IsElectionOpen = isFailover,
             HasYielded = HasYielded && state == VipState.Master,
-            HasRelieved = HasRelieved || state == VipState.Master,
+            HasBeenMaster = HasBeenMaster || state == VipState.Master,
         };
 
-        // As Master it is done with; without the interface it has to be made anew, with whoever owns the VIP when it is back.
+        // A Master needs no preparation. After losing the interface, the node must prepare again with the owner at that time.
         return (state == VipState.Backup
             ? next
-            : next with { Preparation = Preparation.NotAsked, WasCutOff = state == VipState.Initialize && Order?.Priority is not null }).Decided();
+            : next with { Preparation = Preparation.NotAsked, WasCutOff = state == VipState.Initialize && Command?.Priority is not null }).Recompute();
     }
 
     /// <summary>Every better-ranked successor has had time to take over.</summary>
-    public DesiredState ElectionClosed() => (this with { IsElectionOpen = false }).Decided();
+    public DesiredState ElectionClosed() => (this with { IsElectionOpen = false }).Recompute();
 
-    /// <summary><c>preempt-delay</c> is over.</summary>
-    public DesiredState Undelayed() => (this with { IsDelayed = false }).Decided();
+    /// <summary>Handles the expiry of <c>preempt-delay</c>.</summary>
+    public DesiredState OnPreemptDelayElapsed() => (this with { IsDelayed = false }).Recompute();
 
     /// <summary>The preparation has ended. An agreement counts only if the owner is known: any other could be outside the cluster.</summary>
-    public DesiredState Prepared(bool isAgreed) => Preparation == Preparation.Asked
-        ? (this with { Preparation = isAgreed && Preference?.Owner is not null ? Preparation.Agreed : Preparation.NotAgreed }).Decided()
+    public DesiredState OnPrepared(bool isAgreed) => Preparation == Preparation.Asked
+        ? (this with { Preparation = isAgreed && Preference?.Owner is not null ? Preparation.Agreed : Preparation.NotAgreed }).Recompute()
         : this;
 
     /// <summary>The owner did not reply in time, or the agreed move did not happen before the agreement expired.</summary>
-    public DesiredState PreparationTimedOut() =>
-        Preparation == Preparation.NotAsked ? this : (this with { Preparation = Preparation.NotAgreed }).Decided();
+    public DesiredState OnPreparationTimeout() =>
+        Preparation == Preparation.NotAsked ? this : (this with { Preparation = Preparation.NotAgreed }).Recompute();
 
-    /// <summary>It is time to ask the owner again.</summary>
-    public DesiredState Retried() => IsRetryPending ? (this with { Preparation = Preparation.NotAsked }).Decided() : this;
+    /// <summary>Starts another handover request if a retry is pending.</summary>
+    public DesiredState OnRetryDue() => IsRetryPending ? (this with { Preparation = Preparation.NotAsked }).Recompute() : this;
 
     /// <summary>No handover happened in time.</summary>
-    public DesiredState Unrelieved() => (this with { HasYielded = IsYieldPending }).Decided();
+    public DesiredState OnHandoverTimeout() => (this with { HasYielded = IsYieldPending }).Recompute();
 
-    /// <summary>The node gives the VIP up, whatever anybody says later.</summary>
-    public DesiredState Released(string cause) => this with { IsReleased = true, Order = new VipOrder(null, cause) };
+    /// <summary>Releases the VIP permanently. Later preferences are ignored.</summary>
+    public DesiredState OnReleased(string cause) => this with { IsReleased = true, Command = new VipCommand(null, cause) };
 
     // A finished preparation was made with one particular owner. Without preemption it may also have expired long ago.
     private bool IsOutdatedBy(VipMessages.SetPreference next) =>
         Preparation != Preparation.Asked && (next.Owner, next.IsRelief) != (Preference?.Owner, Preference?.IsRelief);
 
-    private DesiredState Decided()
+    private DesiredState Recompute()
     {
         if (IsReleased || Preference is not { } preference)
             return this;
@@ -126,41 +127,42 @@ public sealed record DesiredState
             _ => preference.Priority,
         };
 
-        // To a Master it makes no difference, and the engine is spared a change.
-        var isRelief = isMaster ? Order?.IsRelief == true : preference.IsRelief && !isUnprepared && !HasRelieved;
+        // The flag has no effect on a Master, so it is kept to avoid an engine update.
+        var isRelief = isMaster ? Command?.IsRelief == true : preference.IsRelief && !isUnprepared && !HasBeenMaster;
 
-        // What is prepared must happen soon: not before the machine runs (a start-up delay, no link, a failed track), nor for the preempt delay after that.
+        // A prepared move must happen soon. So the node does not prepare before the state machine runs (start-up delay, no link, failed
+        // track) or during the preempt delay.
         var canTake = State == VipState.Backup && !IsDelayed && !preference.MustWait;
         return this with
         {
             Preparation = isUnprepared && canTake && Preparation == Preparation.NotAsked ? Preparation.Asked : Preparation,
-            Order = Order is { } order && (order.Priority, order.IsRelief) == (priority, isRelief)
-                ? order
-                : new VipOrder(priority, preference.Cause) { IsRelief = isRelief },
+            Command = Command is { } command && (command.Priority, command.IsRelief) == (priority, isRelief)
+                ? command
+                : new VipCommand(priority, preference.Cause) { IsRelief = isRelief },
         };
     }
 }
 
-/// <summary>What the redundancy engine is told of a VIP.</summary>
-/// <param name="Priority">Null: the node is not to take part.</param>
-public sealed record VipOrder(byte? Priority, string Cause)
+/// <summary>A command to the redundancy engine for one VIP.</summary>
+/// <param name="Priority">Null if the node should stay out of the election.</param>
+public sealed record VipCommand(byte? Priority, string Cause)
 {
     /// <summary>Whether the node takes the VIP from a Master of lower priority although <c>preempt = false</c>.</summary>
     public bool IsRelief { get; init; }
 }
 
-/// <summary>How far a move to this node is prepared.</summary>
+/// <summary>The progress of preparing a move to this node.</summary>
 public enum Preparation
 {
-    /// <summary>It need not be, or cannot be yet.</summary>
+    /// <summary>Preparation is not needed or not yet possible.</summary>
     NotAsked,
 
-    /// <summary>The present owner is being asked.</summary>
+    /// <summary>A request to the current owner is pending.</summary>
     Asked,
 
     /// <summary>The owner has agreed, so this node preempts it.</summary>
     Agreed,
 
-    /// <summary>No owner has agreed. This node takes the VIP only if no node of ours holds it.</summary>
+    /// <summary>No owner has agreed. This node takes the VIP only if no cluster node holds it.</summary>
     NotAgreed,
 }

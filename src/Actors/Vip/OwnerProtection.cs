@@ -7,7 +7,7 @@ namespace HaActors.Actors.Vip;
 /// <summary>What decides how firmly this node holds one VIP.</summary>
 /// <param name="MaxPriority">An <see cref="OwnerPriority"/>. Decides which side of a partition keeps the VIP when the partition heals.</param>
 /// <param name="IsHealthy">Every backend that the VIP requires has a usable server, as seen from this node.</param>
-internal readonly record struct OwnerStanding(byte MaxPriority, bool IsHealthy)
+internal readonly record struct OwnerCondition(byte MaxPriority, bool IsHealthy)
 {
     public bool IsDrained { get; init; }
 
@@ -21,28 +21,28 @@ internal readonly record struct OwnerStanding(byte MaxPriority, bool IsHealthy)
 /// <summary>Adjusts a preference so that a healthy owner loses its VIP only by a handover. See <see cref="OwnerPriority"/>.</summary>
 internal static class OwnerProtection
 {
-    public static VipMessages.SetPreference ForPlan(VipMessages.SetPreference planned, VipRanking ranking, OwnerStanding standing)
+    public static VipMessages.SetPreference ForPlan(VipMessages.SetPreference planned, VipRanking ranking, OwnerCondition condition)
     {
-        // Stepping back is meant for routers of other makes. One of our nodes would take the VIP without a handover.
+        // The low priority is meant for third-party routers. One of our own nodes would take the VIP without a handover.
         if (ranking.IsSpared && planned.Priority is not null)
-            return standing is { IsHealthy: true, HasLivePeer: true } ? planned with { WhileMaster = WithoutPlan(standing) } : planned;
+            return condition is { IsHealthy: true, HasLivePeer: true } ? planned with { WhileMaster = WithoutPlan(condition) } : planned;
 
         var isFirst = planned.Priority == OwnerPriority.Planned;
         return planned with
         {
-            WhileMaster = planned.WhileMaster is { } priority ? Math.Min(priority, standing.MaxPriority) : null,
-            YieldsOnTimeout = !isFirst && (planned.Priority is null || !standing.IsHealthy || standing.HasWeightedSuccessor),
+            WhileMaster = planned.WhileMaster is { } priority ? Math.Min(priority, condition.MaxPriority) : null,
+            YieldsOnTimeout = !isFirst && (planned.Priority is null || !condition.IsHealthy || condition.HasWeightedSuccessor),
         };
     }
 
-    public static VipMessages.SetPreference ForFallback(VipMessages.SetPreference fallback, OwnerStanding standing) =>
+    public static VipMessages.SetPreference ForFallback(VipMessages.SetPreference fallback, OwnerCondition condition) =>
         fallback.Priority is null
             ? fallback
             : fallback with
             {
-                Priority = standing is { IsHealthy: true, IsDrained: false } ? fallback.Priority : RankPriority.Spared,
-                WhileMaster = standing.IsHealthy ? WithoutPlan(standing) : RankPriority.Spared,
+                Priority = condition is { IsHealthy: true, IsDrained: false } ? fallback.Priority : RankPriority.Spared,
+                WhileMaster = condition.IsHealthy ? WithoutPlan(condition) : RankPriority.Spared,
             };
 
-    private static byte WithoutPlan(OwnerStanding standing) => Math.Min(OwnerPriority.Provisional, standing.MaxPriority);
+    private static byte WithoutPlan(OwnerCondition condition) => Math.Min(OwnerPriority.Provisional, condition.MaxPriority);
 }

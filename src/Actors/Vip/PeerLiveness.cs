@@ -5,7 +5,7 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Vip;
 
-/// <summary>What the heartbeats on the VIPs' segments show of the other nodes. They do not depend on the cluster port.</summary>
+/// <summary>The liveness of the other nodes according to the heartbeats on the VIPs' segments, independent of the cluster port.</summary>
 /// <param name="Phases">By IP address. A node whose heartbeats never arrived has no entry.</param>
 public sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phases) : INodeMessage
 {
@@ -14,7 +14,7 @@ public sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phases)
     /// <summary>True if the process of at least one other node is running.</summary>
     public bool IsAnyAlive => Phases.Keys.Any(IsAlive);
 
-    public PeerLiveness With(NodeLife life) =>
+    public PeerLiveness With(NodeLiveness life) =>
         new(Phases.SetItems(life.Addresses.Select(address => KeyValuePair.Create(address.ToString(), life.Phase))));
 
     public bool IsAlive(string? address) => address is not null && Phases.ContainsKey(address) && !HasEnded(address);
@@ -22,7 +22,7 @@ public sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phases)
     public bool HasEnded(string address) => Phases.TryGetValue(address, out var phase) && phase is PeerPhase.Gone or PeerPhase.Dead;
 
     /// <summary>True if the machines of more than half of the members do not respond. The cluster takes seconds to notice that.</summary>
-    public bool IsCutOff(NodeView view) =>
+    public bool IsCutOff(Membership view) =>
         view.Nodes.Values.Count(node => node.Address.Host is { } host && Phases.TryGetValue(host, out var phase) && phase == PeerPhase.Dead)
         * 2 > view.Nodes.Count;
 }

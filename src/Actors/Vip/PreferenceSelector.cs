@@ -7,7 +7,7 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Vip;
 
 /// <summary>Selects this node's preference for a VIP from the plan, or from a fallback ranking. Owned by the VIP supervisor.</summary>
-internal sealed class PreferenceSelector(ServiceSettings settings, PlanMemory memory, OutsideNodes outside)
+internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClusterState memory, OutsideNodes outside)
 {
     // Counters are read once a second. A node that has received nothing in this many readings has no clients.
     private const int MaxIdleReadings = 2;
@@ -16,7 +16,7 @@ internal sealed class PreferenceSelector(ServiceSettings settings, PlanMemory me
     private readonly string _self = settings.Node.Name;
     private ImmutableDictionary<string, ClusterMessages.ForeignVip> _foreign = ImmutableDictionary<string, ClusterMessages.ForeignVip>.Empty;
     private HashSet<string> _possiblyOutside = [];
-    private ClusterPicture? _picture;
+    private ClusterSnapshot? _snapshot;
     private SiteShare _share;
     private long _bytesIn;
     private int _idleReadings = MaxIdleReadings;
@@ -48,57 +48,57 @@ internal sealed class PreferenceSelector(ServiceSettings settings, PlanMemory me
         return MaxOwnerPriority != before;
     }
 
-    public void Update(ClusterPicture picture)
+    public void Update(ClusterSnapshot snapshot)
     {
-        (_picture, _foreign) = (picture, picture.Foreign());
+        (_snapshot, _foreign) = (snapshot, snapshot.ExternalMasters());
 
         // A node of an earlier release outside the cluster does not protect its VIPs, so a planned priority would preempt it.
-        _possiblyOutside = picture.View.IsAlone || outside.AreThere
-            ? [.. Settings.Vips.Select(vip => vip.Name).Except(outside.AreThere ? picture.Owners().Keys : _foreign.Keys)]
+        _possiblyOutside = snapshot.View.IsAlone || outside.ArePresent
+            ? [.. Settings.Vips.Select(vip => vip.Name).Except(outside.ArePresent ? snapshot.Owners().Keys : _foreign.Keys)]
             : [];
 
-        _share = Quorum.Share(picture, Settings.Seeds);
+        _share = Quorum.Share(snapshot, Settings.Seeds);
         memory.HadMajority |= _share == SiteShare.Majority;
     }
 
     /// <param name="followsPlan">False while this node is not a settled member.</param>
     public VipMessages.SetPreference Select(VipSettings vip, bool isMaster, bool followsPlan)
     {
-        var standing = StandingFor(vip);
-        if (followsPlan && _picture is { Plan: var plan } picture && plan.Includes(_self)
+        var condition = ConditionFor(vip);
+        if (followsPlan && _snapshot is { Plan: var plan } snapshot && plan.Includes(_self)
             && plan.Rankings.GetValueOrDefault(vip.Name) is { } ranking
             && (ranking.IsSpared || isMaster || !_possiblyOutside.Contains(vip.Name)))
         {
-            var planned = ServiceRules.InTime(vip, PreferenceRules.Planned(plan, ranking, _self), isMaster, Settings, picture);
-            var hasWeightedSuccessor = ranking.Nodes is [var first, ..] && picture.IsHeard(first) && HasWeightedTrack(vip);
+            var planned = TakeoverReadiness.DeferUntilReady(vip, RankPreference.Planned(plan, ranking, _self), isMaster, Settings, snapshot);
+            var hasWeightedSuccessor = ranking.Nodes is [var first, ..] && snapshot.HasCurrentReport(first) && HasWeightedTrack(vip);
             return OwnerProtection.ForPlan(
-                isMaster || planned.Priority != RankPriority.HighestPlanned ? planned : WithOwner(planned, vip, picture),
+                isMaster || planned.Priority != RankPriority.HighestPlanned ? planned : WithOwner(planned, vip, snapshot),
                 ranking,
-                standing with { HasWeightedSuccessor = hasWeightedSuccessor });
+                condition with { HasWeightedSuccessor = hasWeightedSuccessor });
         }
 
-        var last = _picture is { Plan.Epoch: > 0 } ? _picture.Plan : memory.Last;
+        var last = _snapshot is { Plan.Epoch: > 0 } ? _snapshot.Plan : memory.Last;
         return OwnerProtection.ForFallback(
-            PreferenceRules.Fallback(last.Rankings.GetValueOrDefault(vip.Name), _derived[vip.Name], _self), standing);
+            RankPreference.Fallback(last.Rankings.GetValueOrDefault(vip.Name), _derived[vip.Name], _self), condition);
     }
 
-    private VipMessages.SetPreference WithOwner(VipMessages.SetPreference first, VipSettings vip, ClusterPicture picture)
+    private VipMessages.SetPreference WithOwner(VipMessages.SetPreference first, VipSettings vip, ClusterSnapshot snapshot)
     {
-        if (picture.Owners().GetValueOrDefault(vip.Name) is not { } owner || owner == _self)
+        if (snapshot.Owners().GetValueOrDefault(vip.Name) is not { } owner || owner == _self)
             return first with { Owner = _foreign.GetValueOrDefault(vip.Name)?.Address };
 
         // The plan was made while the owner was away. The next one starts from what that node serves.
-        return picture.Plan.Includes(owner)
+        return snapshot.Plan.Includes(owner)
             ? first with { Owner = owner }
             : first with { MustWait = true, Cause = $"{first.Cause}; waits for a plan that includes the owner {owner}" };
     }
 
-    private OwnerStanding StandingFor(VipSettings vip)
+    private OwnerCondition ConditionFor(VipSettings vip)
     {
-        var failed = _picture?.Reports.GetValueOrDefault(_self)?.FailedBackends ?? [];
-        return new OwnerStanding(MaxOwnerPriority, !vip.Requires.Any(failed.Contains))
+        var failed = _snapshot?.Reports.GetValueOrDefault(_self)?.FailedBackends ?? [];
+        return new OwnerCondition(MaxOwnerPriority, !vip.Requires.Any(failed.Contains))
         {
-            IsDrained = _picture?.Drains.Contains(_self) == true,
+            IsDrained = _snapshot?.Drains.Contains(_self) == true,
             HasLivePeer = Peers.IsAnyAlive,
         };
     }

@@ -4,46 +4,46 @@ using HaActors.Actors.Cluster;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// Who follows whom. When connections close: of a VIP whose owner is among the nodes that have gone, the first of the ranking that
-/// has not. Remembers who has gone until it reports again, so that two deaths at a time find the right successor. One actor's own.
+/// Finds the successor when a VIP's owner disconnects: the first node in the ranking that is still connected. Remembers a disconnected node
+/// until it reports again, so that two simultaneous failures yield the right successor. Owned by one actor.
 /// </summary>
 internal sealed class Succession
 {
-    // Version of the last report before the connection closed, by node; the connection of one that lives is made anew.
-    private readonly Dictionary<string, long> _gone = [];
+    // By node, the version of the last report before its connection closed. A live node reconnects.
+    private readonly Dictionary<string, long> _disconnected = [];
 
-    /// <summary>Forgets the bad news of nodes that have reported since, or have left.</summary>
-    public void Update(ClusterPicture picture)
+    /// <summary>Clears the nodes that have reported since they disconnected, or have left.</summary>
+    public void Update(ClusterSnapshot snapshot)
     {
-        foreach (var (node, version) in _gone)
+        foreach (var (node, version) in _disconnected)
         {
-            if (!picture.View.Nodes.ContainsKey(node) || picture.Reports.GetValueOrDefault(node)?.Version != version)
-                _gone.Remove(node);
+            if (!snapshot.View.Nodes.ContainsKey(node) || snapshot.Reports.GetValueOrDefault(node)?.Version != version)
+                _disconnected.Remove(node);
         }
     }
 
-    /// <summary>Takes in that the connection to a node has closed.</summary>
-    /// <returns>The VIPs that this node is next to own, in name order; empty: others are.</returns>
-    public ImmutableArray<string> Lose(string node, ClusterPicture picture, string self)
+    /// <summary>Records that the connection to a node has closed.</summary>
+    /// <returns>The VIPs that this node is next to own, in name order.</returns>
+    public ImmutableArray<string> OnDisconnected(string node, ClusterSnapshot snapshot, string self)
     {
-        _gone[node] = picture.Reports.GetValueOrDefault(node)?.Version ?? 0;
+        _disconnected[node] = snapshot.Reports.GetValueOrDefault(node)?.Version ?? 0;
         return
         [
-            .. picture.Owners()
-                .Where(owned => _gone.ContainsKey(owned.Value) && Next(picture, owned.Key) == self)
+            .. snapshot.Owners()
+                .Where(owned => _disconnected.ContainsKey(owned.Value) && SuccessorOf(snapshot, owned.Key) == self)
                 .Select(owned => owned.Key)
                 .Order(StringComparer.Ordinal),
         ];
     }
 
-    /// <summary>Who can take a VIP from this node, which lives and gives it up, in the order of the plan.</summary>
-    public static ImmutableArray<string> TakersOf(string vip, ClusterPicture picture, string self) =>
+    /// <summary>Returns the nodes that can take a VIP that this node releases, in plan order.</summary>
+    public static ImmutableArray<string> CandidatesFor(string vip, ClusterSnapshot snapshot, string self) =>
     [
-        .. (picture.Plan.Rankings.GetValueOrDefault(vip)?.Nodes ?? []).Where(node =>
-            node != self && picture.IsHeard(node)
-            && picture.Reports.TryGetValue(node, out var report) && !report.Drained && report.Load?.Idle.Contains(vip) != true),
+        .. (snapshot.Plan.Rankings.GetValueOrDefault(vip)?.Nodes ?? []).Where(node =>
+            node != self && snapshot.HasCurrentReport(node)
+            && snapshot.Reports.TryGetValue(node, out var report) && !report.Drained && report.Load?.Idle.Contains(vip) != true),
     ];
 
-    private string? Next(ClusterPicture picture, string vip) =>
-        picture.Plan.Rankings.GetValueOrDefault(vip)?.Nodes.FirstOrDefault(node => !_gone.ContainsKey(node) && picture.IsHeard(node));
+    private string? SuccessorOf(ClusterSnapshot snapshot, string vip) =>
+        snapshot.Plan.Rankings.GetValueOrDefault(vip)?.Nodes.FirstOrDefault(node => !_disconnected.ContainsKey(node) && snapshot.HasCurrentReport(node));
 }

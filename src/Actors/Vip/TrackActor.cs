@@ -6,23 +6,23 @@ using HaActors.Net.Tracking;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// Logs what the tracks of this node come to and tells its parent, for the node's report and for operators. The redundancy engine hears
-/// of them without this detour. One per node, created by the guardian; stopping it leaves the tracks running.
+/// Logs the states of this node's tracks and sends them to its parent, for the node report and for operators. The redundancy engine
+/// receives them directly. One per node, created by the guardian. Stopping it leaves the tracks running.
 /// </summary>
 public sealed class TrackActor : ReceiveActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ITrackBoard _board;
+    private readonly ITrackMonitor _board;
     private readonly Dictionary<string, TrackState> _states = [];
     private IDisposable? _subscription;
 
-    public TrackActor(ITrackBoard board)
+    public TrackActor(ITrackMonitor board)
     {
         _board = board;
-        Receive<TrackMessages.TrackChanged>(Changed);
+        Receive<TrackMessages.TrackChanged>(OnTrackChanged);
     }
 
-    public static Props Props(ITrackBoard board) => Akka.Actor.Props.Create(() => new TrackActor(board));
+    public static Props Props(ITrackMonitor board) => Akka.Actor.Props.Create(() => new TrackActor(board));
 
     protected override void PreStart()
     {
@@ -32,12 +32,12 @@ public sealed class TrackActor : ReceiveActor
 
     protected override void PostStop() => _subscription?.Dispose();
 
-    private void Changed(TrackMessages.TrackChanged changed)
+    private void OnTrackChanged(TrackMessages.TrackChanged changed)
     {
         var (state, before) = (changed.State, _states.GetValueOrDefault(changed.State.Name));
         _states[state.Name] = state;
         if (!state.IsPending && (before is null || before.IsPending || before.Effect != state.Effect))
-            _log.Info("track {0}: {1}: {2}", state.Name, Words.Of(state), state.Detail);
+            _log.Info("track {0}: {1}: {2}", state.Name, DisplayText.Of(state), state.Detail);
 
         Context.Parent.Tell(changed);
     }

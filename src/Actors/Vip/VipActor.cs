@@ -7,8 +7,9 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// One VIP on this node: tells the redundancy engine what <see cref="DesiredState"/> comes to. Created by the VIP supervisor, one per VIP, which
-/// tells it each step of the VIP's machine, and one that begins anew how things stand. Stopping it leaves the machine in the engine as it is.
+/// Applies the <see cref="DesiredState"/> of one VIP to the redundancy engine. Created by the VIP supervisor, one per VIP. The supervisor
+/// forwards each transition of the VIP's state machine, and the current state after a restart. Stopping the actor leaves the state machine
+/// unchanged.
 /// </summary>
 public sealed class VipActor : ReceiveActor, IWithTimers
 {
@@ -27,39 +28,39 @@ public sealed class VipActor : ReceiveActor, IWithTimers
     private readonly IRedundancyEngine _engine;
     private readonly IActorRef _handover;
     private readonly TimeProvider _time;
-    private readonly TimeSpan _handOverLimit;
-    private DesiredState _desired = DesiredState.Nothing;
+    private readonly TimeSpan _handoverTimeout;
+    private DesiredState _desired = DesiredState.Initial;
     private VipMessages.SetPreference? _logged;
     private VipState? _state;
     private int _retries;
 
-    public VipActor(VipSettings vip, IRedundancyEngine engine, IActorRef handover, TimeProvider time, TimeSpan handOverLimit)
+    public VipActor(VipSettings vip, IRedundancyEngine engine, IActorRef handover, TimeProvider time, TimeSpan handoverTimeout)
     {
-        (_vip, _engine, _handover, _time, _handOverLimit) = (vip, engine, handover, time, handOverLimit);
+        (_vip, _engine, _handover, _time, _handoverTimeout) = (vip, engine, handover, time, handoverTimeout);
 
         Receive<VipMessages.SetPreference>(SetPreference);
-        Receive<VipMessages.VipStepped>(stepped => Stepped(stepped.Transition));
-        Receive<VipMessages.ReleaseVips>(release => Follow(_desired.Released(release.Cause)));
-        Receive<HandOverTimedOut>(_ => Follow(_desired.Unrelieved()));
-        Receive<HandoverMessages.MayTake>(may => Follow(_desired.Prepared(may.IsAgreed)));
-        Receive<PreparationTimedOut>(_ => Follow(_desired.PreparationTimedOut()));
-        Receive<ElectionOver>(_ => Follow(_desired.ElectionClosed()));
-        Receive<RetryDue>(_ => Follow(_desired.Retried()));
-        Receive<PreemptDelayOver>(_ => Follow(_desired.Undelayed()));
+        Receive<VipMessages.VipTransitioned>(stepped => OnTransition(stepped.Transition));
+        Receive<VipMessages.ReleaseVips>(release => Apply(_desired.OnReleased(release.Cause)));
+        Receive<HandOverTimedOut>(_ => Apply(_desired.OnHandoverTimeout()));
+        Receive<HandoverMessages.MayTake>(may => Apply(_desired.OnPrepared(may.IsAgreed)));
+        Receive<PreparationTimedOut>(_ => Apply(_desired.OnPreparationTimeout()));
+        Receive<ElectionOver>(_ => Apply(_desired.ElectionClosed()));
+        Receive<RetryDue>(_ => Apply(_desired.OnRetryDue()));
+        Receive<PreemptDelayOver>(_ => Apply(_desired.OnPreemptDelayElapsed()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <param name="handover">The handover actor.</param>
-    /// <param name="handOverLimit">See <see cref="NodeTimings.HandOverLimit"/>.</param>
-    public static Props Props(VipSettings vip, IRedundancyEngine engine, IActorRef handover, TimeProvider time, TimeSpan handOverLimit) =>
-        Akka.Actor.Props.Create(() => new VipActor(vip, engine, handover, time, handOverLimit));
+    /// <param name="handoverTimeout">See <see cref="NodeTimings.HandoverTimeout"/>.</param>
+    public static Props Props(VipSettings vip, IRedundancyEngine engine, IActorRef handover, TimeProvider time, TimeSpan handoverTimeout) =>
+        Akka.Actor.Props.Create(() => new VipActor(vip, engine, handover, time, handoverTimeout));
 
-    protected override void PreStart() => Context.Parent.Tell(new VipMessages.VipActorBegan(_vip.Name));
+    protected override void PreStart() => Context.Parent.Tell(new VipMessages.VipActorStarted(_vip.Name));
 
     private void SetPreference(VipMessages.SetPreference preference)
     {
-        var next = _desired.Placed(preference);
+        var next = _desired.WithPreference(preference);
         if (ReferenceEquals(next, _desired))
             return;
 
@@ -67,10 +68,10 @@ public sealed class VipActor : ReceiveActor, IWithTimers
             _log.Info("{0}: priority {1}: {2}", _vip.Name, preference.Priority?.ToString() ?? "none", preference.Cause);
 
         (_logged, _retries) = (preference, 0);
-        Follow(next);
+        Apply(next);
     }
 
-    private void Follow(DesiredState next)
+    private void Apply(DesiredState next)
     {
         var before = _desired;
         _desired = next;
@@ -80,49 +81,49 @@ public sealed class VipActor : ReceiveActor, IWithTimers
         if (!next.IsYieldPending)
             Timers.Cancel(nameof(HandOverTimedOut));
         else if (!before.IsYieldPending)
-            Timers.StartSingleTimer(nameof(HandOverTimedOut), HandOverTimedOut.Instance, _handOverLimit);
+            Timers.StartSingleTimer(nameof(HandOverTimedOut), HandOverTimedOut.Instance, _handoverTimeout);
 
         if (!next.IsRetryPending)
             Timers.Cancel(nameof(RetryDue));
         else if (!before.IsRetryPending)
             Timers.StartSingleTimer(nameof(RetryDue), RetryDue.Instance, NextRetryDelay());
 
-        if (next.Order is { } order && order != before.Order)
-            Tell(order);
+        if (next.Command is { } command && command != before.Command)
+            SendToEngine(command);
     }
 
-    private TimeSpan NextRetryDelay() => _handOverLimit / FirstRetryDivisor * (1 << Math.Min(_retries++, MaxRetryDoublings));
+    private TimeSpan NextRetryDelay() => _handoverTimeout / FirstRetryDivisor * (1 << Math.Min(_retries++, MaxRetryDoublings));
 
     private void OnPreparationChanged(Preparation preparation)
     {
         Timers.Cancel(nameof(PreparationTimedOut));
         if (preparation == Preparation.Asked)
         {
-            Timers.StartSingleTimer(nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handOverLimit);
+            Timers.StartSingleTimer(nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handoverTimeout);
             _handover.Tell(new HandoverMessages.PrepareToTake(_vip.Name, AwaitOwner: _desired.WasCutOff));
         }
-        else if (preparation == Preparation.Agreed && (_vip.Preempt || _desired.Order?.IsRelief == true))
+        else if (preparation == Preparation.Agreed && (_vip.Preempt || _desired.Command?.IsRelief == true))
         {
             Timers.StartSingleTimer(
-                nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handOverLimit + (AdvertsPerMove * _vip.AdvertInterval));
+                nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handoverTimeout + (AdvertsPerMove * _vip.AdvertInterval));
         }
     }
 
-    private void Tell(VipOrder order)
+    private void SendToEngine(VipCommand command)
     {
-        _log.Debug("{0}: asks for priority {1}, move prepared: {2}: {3}", _vip.Name, order.Priority?.ToString() ?? "none", _desired.Preparation, order.Cause);
-        if (order.Priority is not { } priority)
+        _log.Debug("{0}: asks for priority {1}, move prepared: {2}: {3}", _vip.Name, command.Priority?.ToString() ?? "none", _desired.Preparation, command.Cause);
+        if (command.Priority is not { } priority)
         {
-            _engine.Close(_vip.Name, order.Cause);
+            _engine.Close(_vip.Name, command.Cause);
             return;
         }
 
-        // Open sets the settings, and starts the machine if there is none; the cause belongs to the priority.
-        _engine.Open(_vip with { Preempt = _vip.Preempt || order.IsRelief }, priority);
-        _engine.SetPriority(_vip.Name, priority, order.Cause);
+        // Open applies the settings and starts the state machine if needed. The cause is passed with the priority.
+        _engine.Open(_vip with { Preempt = _vip.Preempt || command.IsRelief }, priority);
+        _engine.SetPriority(_vip.Name, priority, command.Cause);
     }
 
-    private void Stepped(VipTransition step)
+    private void OnTransition(VipTransition step)
     {
         if (_state == step.To)
             return;
@@ -133,13 +134,13 @@ public sealed class VipActor : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(nameof(ElectionOver), ElectionOver.Instance, ElectionTime);
 
         _state = step.To;
-        Follow(_desired.Entered(step.To, isDelayed: StartPreemptDelay(step), isFailover));
+        Apply(_desired.OnStateEntered(step.To, isDelayed: StartPreemptDelay(step), isFailover));
     }
 
-    /// <returns>Whether there is one.</returns>
+    /// <returns>Whether a delay is running.</returns>
     private bool StartPreemptDelay(VipTransition step)
     {
-        // After a reload or a rejoin this node may have come back before this actor began.
+        // After a reload or a rejoin, this node may have returned before this actor started.
         var left = step.IsReturn ? _vip.PreemptDelay - _time.GetElapsedTime(step.Timestamp) : TimeSpan.Zero;
         if (left <= TimeSpan.Zero)
         {

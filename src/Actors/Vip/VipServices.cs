@@ -9,9 +9,9 @@ namespace HaActors.Actors.Vip;
 /// <summary>What the VIP supervisor depends on, and what it passes to its handover and spread actors.</summary>
 public sealed record VipServices(
     IRedundancyEngine Redundancy,
-    PlanMemory Memory,
+    RetainedClusterState Memory,
     OutsideNodes Outside,
-    VipPrograms VipPrograms,
+    VipNotifier VipPrograms,
     NotifyQueues Notify,
     TimeProvider Time,
     HandoverServices Moving,

@@ -3,31 +3,31 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Vip;
 
-/// <summary>What the VIPs' machines do on this node, learned from their steps. One actor's own.</summary>
+/// <summary>The states of this node's VIP state machines, derived from their transitions. Owned by one actor.</summary>
 internal sealed class VipStates(TimeProvider time)
 {
-    private readonly Dictionary<string, VipMessages.VipStepped> _steps = [];
+    private readonly Dictionary<string, VipMessages.VipTransitioned> _transitions = [];
     private readonly Dictionary<string, VipMessages.VipStateChanged> _states = [];
 
     /// <summary>The VIPs that this node owns.</summary>
     public IEnumerable<string> Masters => _states.Values.Where(state => state.State == VipState.Master).Select(state => state.Vip);
 
-    /// <summary>Whether no machine takes part any more.</summary>
-    public bool HaveEnded => _states.Values.All(state => state.State == VipState.Initialize);
+    /// <summary>Whether every state machine has left the election.</summary>
+    public bool AreAllStopped => _states.Values.All(state => state.State == VipState.Initialize);
 
-    /// <summary>How a machine stands; null: none has spoken for the VIP.</summary>
+    /// <summary>Returns the VIP's state, or null if its state machine has not reported.</summary>
     public VipState? Of(string vip) => _states.GetValueOrDefault(vip)?.State;
 
-    /// <summary>The last step of a machine, for who has not heard it; null: there was none.</summary>
-    public VipMessages.VipStepped? LastStepOf(string vip) => _steps.GetValueOrDefault(vip);
+    /// <summary>Returns the VIP's last transition, for an actor that missed it. Null if there was none.</summary>
+    public VipMessages.VipTransitioned? LastTransitionOf(string vip) => _transitions.GetValueOrDefault(vip);
 
-    /// <summary>Takes in a step.</summary>
-    /// <returns>What is new; null: nothing is, as the step only repeats how things stand.</returns>
-    public VipMessages.VipStateChanged? Learn(VipMessages.VipStepped stepped)
+    /// <summary>Records a transition.</summary>
+    /// <returns>The new state, or null if the transition only repeats the current one.</returns>
+    public VipMessages.VipStateChanged? Update(VipMessages.VipTransitioned stepped)
     {
         var step = stepped.Transition;
         var before = _states.GetValueOrDefault(step.Vip);
-        _steps[step.Vip] = stepped;
+        _transitions[step.Vip] = stepped;
         if (before?.State == step.To && before.Priority == step.Priority && before.Foreign == step.Foreign)
             return null;
 
@@ -39,7 +39,7 @@ internal sealed class VipStates(TimeProvider time)
         {
             Trigger = step.Trigger,
             Foreign = step.Foreign,
-            Timing = Words.Of(step.Timing, step.Detect),
+            Timing = DisplayText.Of(step.Timing, step.Detect),
             GapMs = step.OwnerSilence is { } silence ? Math.Round(silence.TotalMilliseconds, 1) : -1,
         };
 }

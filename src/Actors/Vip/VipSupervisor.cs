@@ -12,37 +12,37 @@ using HaActors.Net.Wire;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// Tells the node what the redundancy engine's machines do: one log line and one event of each step. Owns a VIP actor per VIP, and decides what
-/// they go by: the cluster's plan as soon as this node is a settled member, a fallback ranking when that takes too long, and before either what
-/// the engine does already. The machines outlast a reload: this node may own VIPs before this actor has heard of them. One per node, created by
-/// the guardian.
+/// Reports each transition of the redundancy engine's state machines as one log line and one event. Owns a VIP actor per VIP and selects
+/// their source of priorities: the cluster's plan once this node is a settled member, or a fallback ranking if that takes too long. Until
+/// then the engine is left unchanged. The state machines survive a reload, so this node may own VIPs before this actor knows. One per node,
+/// created by the guardian.
 /// </summary>
 public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 {
-    // How often dropped frames are reported at most: whoever sends them may never stop.
+    // Dropped frames are logged at most this often, because their sender may never stop.
     private static readonly TimeSpan DropReportInterval = TimeSpan.FromMinutes(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly VipServices _services;
     private readonly NodeTimings _timings;
     private readonly PreferenceSelector _preferences;
-    private readonly Dictionary<string, VipSettings> _known;
+    private readonly Dictionary<string, VipSettings> _vipSettings;
     private readonly Dictionary<string, IActorRef> _vips = [];
-    private readonly Dictionary<string, VipMessages.SetPreference> _told = [];      // to each VIP's actor last
+    private readonly Dictionary<string, VipMessages.SetPreference> _sentPreferences = [];      // the last one sent to each VIP actor
     private readonly Succession _succession = new();
     private readonly VipStates _states;
-    private readonly HashSet<string> _offered = [];     // at a graceful stop
+    private readonly HashSet<string> _offered = [];     // offered during a graceful stop
     private ServiceSettings _settings;
     private ImmutableSortedDictionary<string, long> _dropped;
     private IActorRef _handover = ActorRefs.Nobody;
-    private IActorRef _spread = ActorRefs.Nobody;       // nobody: there are no such VIPs
-    private ClusterPicture? _picture;
+    private IActorRef _spread = ActorRefs.Nobody;       // Nobody if there are no spread VIPs
+    private ClusterSnapshot? _snapshot;
     private Source _source = Source.None;
-    private int _others = -1;
+    private int _expectedPeers = -1;
     private IDisposable? _subscription;
     private IDisposable? _peerWatch;
-    private bool _isKnown;      // what the machines did before this actor began
-    private IActorRef? _releaseAsker;
+    private bool _hasInitialStates;      // the states from before this actor started
+    private IActorRef? _releaseRequester;
     private string _releaseCause = "";
     private bool _isReleased;
     private int _releasedCount;
@@ -50,29 +50,29 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     public VipSupervisor(ServiceSettings settings, VipServices services, NodeTimings timings)
     {
         (_settings, _services, _timings) = (settings, services, timings);
-        _known = settings.Vips.ToDictionary(vip => vip.Name);
+        _vipSettings = settings.Vips.ToDictionary(vip => vip.Name);
         _preferences = new PreferenceSelector(settings, services.Memory, services.Outside);
         _states = new VipStates(services.Time);
         _dropped = services.Redundancy.Counters.DroppedByReason;
 
-        Receive<VipMessages.VipStepped>(Stepped);
-        Receive<AllTold>(_ => AllKnown());
-        Receive<VipMessages.VipActorBegan>(Began);
-        Receive<ClusterPicture>(PictureChanged);
-        Receive<VipMessages.NodeDisconnected>(Disconnected);
-        Receive<GossipMessages.ConnectionLost>(Lost);
+        Receive<VipMessages.VipTransitioned>(OnTransition);
+        Receive<InitialStatesReceived>(_ => OnInitialStatesReceived());
+        Receive<VipMessages.VipActorStarted>(OnVipActorStarted);
+        Receive<ClusterSnapshot>(OnSnapshot);
+        Receive<VipMessages.NodeDisconnected>(OnDisconnected);
+        Receive<GossipMessages.ConnectionLost>(OnConnectionLost);
         Receive<PeerChanged>(changed => OnPeerChanged(changed.Life));
         Receive<TrafficMessages.NodeTraffic>(OnTrafficRead);
         Receive<CutOffConfirmed>(_ => SetCutOff(true));
         Receive<CutOffEnded>(_ => SetCutOff(false));
-        Receive<WaitedForPlan>(_ => StopWaiting());
+        Receive<PlanTimedOut>(_ => OnPlanTimeout());
         Receive<HandoverMessages.MayTake>(may => _vips[may.Vip].Tell(may));
         Receive<VipMessages.ReleaseVips>(Release);
-        Receive<HandoverMessages.Offered>(_ => ReleaseUnlessMoreCame());
-        Receive<HandoverMessages.EndKeptConnections>(end => _handover.Tell(end));
-        Receive<HandoverMessages.KeptConnectionsEnded>(ended => Context.Parent.Tell(ended));
-        Receive<SpreadMessages.SeatsChanged>(Context.Parent.Tell);
-        Receive<SpreadMessages.SlotsDealt>(Context.Parent.Tell);
+        Receive<HandoverMessages.OffersCompleted>(_ => OnOffersCompleted());
+        Receive<HandoverMessages.DrainKeptConnections>(end => _handover.Tell(end));
+        Receive<HandoverMessages.KeptConnectionsDrained>(ended => Context.Parent.Tell(ended));
+        Receive<SpreadMessages.SpreadMembersChanged>(Context.Parent.Tell);
+        Receive<SpreadMessages.SlotsAssigned>(Context.Parent.Tell);
         Receive<ReloadMessages.BackendsReplaced>(replaced => _preferences.Settings = _settings = replaced.Next);
         Receive<ReportDrops>(_ => LogDrops());
         Receive<Terminated>(ChildSupervision.Escalate);
@@ -102,15 +102,16 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         foreach (var vip in _settings.Vips)
         {
             _vips[vip.Name] = Context.Watch(Context.ActorOf(
-                VipActor.Props(vip, _services.Redundancy, IsSpread(vip) ? _spread : _handover, _services.Time, _timings.HandOverLimit), $"vip-{ChildSupervision.PathElement(vip.Name)}"));
+                VipActor.Props(vip, _services.Redundancy, IsSpread(vip) ? _spread : _handover, _services.Time, _timings.HandoverTimeout), $"vip-{ChildSupervision.PathElement(vip.Name)}"));
         }
 
-        // Each actor on the way costs milliseconds where processors are busy, as when the clients of a dead node come back.
+        // Subscribes directly, because each actor hop costs milliseconds on busy processors, as when the clients of a failed node
+        // reconnect.
         Context.System.EventStream.Subscribe(Self, typeof(GossipMessages.ConnectionLost));
         var self = Self;
-        _subscription = _services.Redundancy.Subscribe(step => self.Tell(new VipMessages.VipStepped(step)), () => self.Tell(AllTold.Instance));
+        _subscription = _services.Redundancy.Subscribe(step => self.Tell(new VipMessages.VipTransitioned(step)), () => self.Tell(InitialStatesReceived.Instance));
         _peerWatch = _services.Redundancy.WatchNodes(life => self.Tell(new PeerChanged(life)));
-        Timers.StartSingleTimer(nameof(WaitedForPlan), WaitedForPlan.Instance, _timings.FallbackAfter);
+        Timers.StartSingleTimer(nameof(PlanTimedOut), PlanTimedOut.Instance, _timings.FallbackAfter);
         Timers.StartPeriodicTimer(nameof(ReportDrops), ReportDrops.Instance, DropReportInterval);
     }
 
@@ -121,76 +122,76 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         _peerWatch?.Dispose();
     }
 
-    private void Stepped(VipMessages.VipStepped stepped)
+    private void OnTransition(VipMessages.VipTransitioned stepped)
     {
-        // One that the configuration does not have any more is being closed.
+        // A VIP that was removed from the configuration is being closed.
         var step = stepped.Transition;
         if (!_vips.TryGetValue(step.Vip, out var vip))
             return;
 
-        if (step.Remark is { } remark)
+        if (step.Remark is { } warning)
         {
-            _log.Warning("{0}: {1}", step.Vip, remark);
-            Context.Parent.Tell(new VipMessages.VipRemarked(step.Vip, remark));
+            _log.Warning("{0}: {1}", step.Vip, warning);
+            Context.Parent.Tell(new VipMessages.VipWarning(step.Vip, warning));
             return;
         }
 
         var before = _states.Of(step.Vip);
-        if (_states.Learn(stepped) is { } changed)
+        if (_states.Update(stepped) is { } changed)
         {
             if (before != changed.State)
-                _log.Info("{0}: {1} to {2}: {3}", step.Vip, Words.Of(before ?? step.From), Words.Of(step.To), step.Cause);
+                _log.Info("{0}: {1} to {2}: {3}", step.Vip, DisplayText.Of(before ?? step.From), DisplayText.Of(step.To), step.Cause);
 
             _handover.Tell(changed);
             Context.Parent.Tell(changed);
-            _services.VipPrograms.Tell(_services.Notify, _settings.Node.Name, _known[step.Vip], changed);
+            _services.VipPrograms.Notify(_services.Notify, _settings.Node.Name, _vipSettings[step.Vip], changed);
         }
 
         vip.Tell(stepped);
         if ((before == VipState.Master) != (step.To == VipState.Master))
             Apply(step.Vip);
 
-        AnswerIfReleased();
+        ReplyIfReleased();
     }
 
-    private void Began(VipMessages.VipActorBegan began)
+    private void OnVipActorStarted(VipMessages.VipActorStarted started)
     {
-        if (_states.LastStepOf(began.Vip) is { } present)
+        if (_states.LastTransitionOf(started.Vip) is { } present)
             Sender.Tell(present);
 
-        _told.Remove(began.Vip);
-        Apply(began.Vip);
+        _sentPreferences.Remove(started.Vip);
+        Apply(started.Vip);
     }
 
-    private void AllKnown()
+    private void OnInitialStatesReceived()
     {
-        _isKnown = true;
-        Context.Parent.Tell(VipMessages.VipsKnown.Instance);
+        _hasInitialStates = true;
+        Context.Parent.Tell(VipMessages.VipStatesReported.Instance);
         Stash.UnstashAll();
     }
 
-    private void PictureChanged(ClusterPicture picture)
+    private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // Nodes of the released version beside the cluster send no beats.
-        var others = _services.Outside.AreThere ? int.MaxValue : picture.View.Nodes.Values.Count(node => !node.Address.Equals(picture.View.Self));
-        if (picture.View.SelfIsUp && others != _others)
-            _services.Redundancy.ExpectNodes(_others = others);
+        // Nodes of the released version outside the cluster send no heartbeats.
+        var others = _services.Outside.ArePresent ? int.MaxValue : snapshot.View.Nodes.Values.Count(node => !node.Address.Equals(snapshot.View.Self));
+        if (snapshot.View.SelfIsUp && others != _expectedPeers)
+            _services.Redundancy.ExpectNodes(_expectedPeers = others);
 
-        _picture = picture;
-        _preferences.Update(picture);
+        _snapshot = snapshot;
+        _preferences.Update(snapshot);
         WatchForCutOff();
-        _succession.Update(picture);
-        _handover.Tell(picture);
-        _spread.Tell(picture);
-        // The founder of a cluster that others are about to join would take all addresses, only to hand most of them over.
-        var staysAlone = picture.View.IsAlone && !_services.Outside.AreComing;
-        if (_source != Source.Plan && picture.View.SelfIsUp && ((picture.Plan != Plan.None && picture.IsSettled()) || staysAlone))
-            GoBy(Source.Plan);
+        _succession.Update(snapshot);
+        _handover.Tell(snapshot);
+        _spread.Tell(snapshot);
+        // A node that founds a cluster that others are about to join would take all addresses, only to hand most of them over.
+        var staysAlone = snapshot.View.IsAlone && !_services.Outside.AreJoining;
+        if (_source != Source.Plan && snapshot.View.SelfIsUp && ((snapshot.Plan != Plan.None && snapshot.IsSettled()) || staysAlone))
+            UseSource(Source.Plan);
         else
             ApplyAll();
     }
 
-    private void OnPeerChanged(NodeLife life)
+    private void OnPeerChanged(NodeLiveness life)
     {
         _preferences.Peers = _preferences.Peers.With(life);
         _handover.Tell(_preferences.Peers);
@@ -206,7 +207,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 
     private void WatchForCutOff()
     {
-        if (_picture is null || !_preferences.Peers.IsCutOff(_picture.View))
+        if (_snapshot is null || !_preferences.Peers.IsCutOff(_snapshot.View))
         {
             // The former owners learn of their successors first, or they would preempt them.
             if (_preferences.IsCutOff && !Timers.IsTimerActive(nameof(CutOffEnded)))
@@ -227,21 +228,23 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         ApplyAll();
     }
 
-    /// <summary>The port of a machine that came to us is none of its node's: of several nodes there it says nothing.</summary>
-    private void Lost(GossipMessages.ConnectionLost lost)
+    /// <summary>
+    /// The source port of an inbound connection is not the node's port, so the event is ignored for a host with several nodes.
+    /// </summary>
+    private void OnConnectionLost(GossipMessages.ConnectionLost lost)
     {
-        if (_picture?.View.OnlyAt(lost.Host) is { } node)
-            Disconnected(new VipMessages.NodeDisconnected(node.Name, IsSudden: true));
+        if (_snapshot?.View.SingleNodeAt(lost.Host) is { } node)
+            OnDisconnected(new VipMessages.NodeDisconnected(node.Name, IsSudden: true));
     }
 
-    // Straight to the engine: milliseconds count here, and it takes bad news as a question to the Master only.
-    private void Disconnected(VipMessages.NodeDisconnected gone)
+    // Calls the engine directly, because milliseconds matter. This is safe: the engine only probes the Master in response.
+    private void OnDisconnected(VipMessages.NodeDisconnected gone)
     {
         _spread.Tell(gone);
-        if (_picture is not { } picture || _releaseAsker is not null)
+        if (_snapshot is not { } snapshot || _releaseRequester is not null)
             return;
 
-        var orphans = _succession.Lose(gone.Node, picture, _settings.Node.Name);
+        var orphans = _succession.OnDisconnected(gone.Node, snapshot, _settings.Node.Name);
         foreach (var vip in orphans)
             _services.Redundancy.Suspect(vip);
 
@@ -249,17 +252,17 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
             _log.Debug("{0} has closed its connection: asking whether it still answers for {1}", gone.Node, string.Join(", ", orphans));
     }
 
-    private void StopWaiting()
+    private void OnPlanTimeout()
     {
         if (_source == Source.None)
         {
-            var source = _picture is { } picture && picture.View.SelfIsUp && picture.Plan != Plan.None ? Source.Plan : Source.Fallback;
+            var source = _snapshot is { } snapshot && snapshot.View.SelfIsUp && snapshot.Plan != Plan.None ? Source.Plan : Source.Fallback;
             _log.Info("No plan within {0}: VIPs go by {1}", _timings.FallbackAfter, source == Source.Plan ? "the last plan" : "fallback rankings");
-            GoBy(source);
+            UseSource(source);
         }
     }
 
-    private void GoBy(Source source)
+    private void UseSource(Source source)
     {
         _source = source;
         ApplyAll();
@@ -274,24 +277,26 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 
     private void Apply(string vip)
     {
-        if (_source == Source.None || _releaseAsker is not null)
+        if (_source == Source.None || _releaseRequester is not null)
             return;
 
-        var preference = _preferences.Select(_known[vip], _states.Of(vip) == VipState.Master, followsPlan: _source == Source.Plan);
-        if (preference.IsAs(_told.GetValueOrDefault(vip)))
+        var preference = _preferences.Select(_vipSettings[vip], _states.Of(vip) == VipState.Master, followsPlan: _source == Source.Plan);
+        if (preference.IsEquivalentTo(_sentPreferences.GetValueOrDefault(vip)))
             return;
 
-        _told[vip] = preference;
+        _sentPreferences[vip] = preference;
         _vips[vip].Tell(preference);
     }
 
-    /// <summary>A graceful stop: what this node owns is offered to the nodes that come next, so that they take it with its connections, and then released.</summary>
+    /// <summary>
+    /// Starts a graceful stop. This node's VIPs are offered to the next nodes, so that connections survive, and then released.
+    /// </summary>
     private void Release(VipMessages.ReleaseVips release)
     {
-        (_releaseAsker, _releaseCause, _isReleased) = (Sender, release.Cause, false);
+        (_releaseRequester, _releaseCause, _isReleased) = (Sender, release.Cause, false);
 
-        // Just after a reload, neither what this node owns nor who could take it may be known yet.
-        if (!_isKnown || (_source == Source.None && _states.Masters.Any()))
+        // Just after a reload, this node's VIPs and their successors may not be known yet.
+        if (!_hasInitialStates || (_source == Source.None && _states.Masters.Any()))
         {
             Stash.Stash();
             return;
@@ -304,11 +309,11 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     {
         _offered.UnionWith(vips);
         _handover.Tell(new HandoverMessages.OfferVips([.. vips.Select(vip => new HandoverMessages.Offer(
-            vip, _picture is { } picture ? Succession.TakersOf(vip, picture, _settings.Node.Name) : []))]));
+            vip, _snapshot is { } snapshot ? Succession.CandidatesFor(vip, snapshot, _settings.Node.Name) : []))]));
     }
 
     // Another node that is stopping may have handed over a VIP meanwhile.
-    private void ReleaseUnlessMoreCame()
+    private void OnOffersCompleted()
     {
         if (_states.Masters.Except(_offered).ToArray() is { Length: > 0 } more)
         {
@@ -320,16 +325,16 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         foreach (var actor in _vips.Values)
             actor.Tell(new VipMessages.ReleaseVips(_releaseCause));
 
-        AnswerIfReleased();
+        ReplyIfReleased();
     }
 
-    private void AnswerIfReleased()
+    private void ReplyIfReleased()
     {
-        if (!_isReleased || !_states.HaveEnded)
+        if (!_isReleased || !_states.AreAllStopped)
             return;
 
         _isReleased = false;
-        _releaseAsker?.Tell(new VipMessages.VipsReleased(_releasedCount));
+        _releaseRequester?.Tell(new VipMessages.VipsReleased(_releasedCount));
     }
 
     private static bool IsSpread(VipSettings vip) => vip.Spread != VipSpread.None;
@@ -339,7 +344,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         var dropped = _services.Redundancy.Counters.DroppedByReason;
         foreach (var (reason, count) in dropped)
         {
-            // Adverts of VIPs that this node does not take part in, or of strangers with VRRP of their own, are no fault.
+            // Adverts for VIPs that this node does not run, or from unrelated VRRP routers, are not a fault.
             if (count > _dropped.GetValueOrDefault(reason) && reason != nameof(DropReason.UnknownVrid))
                 _log.Warning("{0} frames dropped: {1}", count - _dropped.GetValueOrDefault(reason), reason);
         }
@@ -347,7 +352,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         _dropped = dropped;
     }
 
-    private sealed record PeerChanged(NodeLife Life) : INodeMessage;
+    private sealed record PeerChanged(NodeLiveness Life) : INodeMessage;
 
     private sealed class CutOffConfirmed : INodeMessage
     {
@@ -359,14 +364,14 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         public static readonly CutOffEnded Instance = new();
     }
 
-    private sealed class WaitedForPlan : INodeMessage
+    private sealed class PlanTimedOut : INodeMessage
     {
-        public static readonly WaitedForPlan Instance = new();
+        public static readonly PlanTimedOut Instance = new();
     }
 
-    private sealed class AllTold : INodeMessage
+    private sealed class InitialStatesReceived : INodeMessage
     {
-        public static readonly AllTold Instance = new();
+        public static readonly InitialStatesReceived Instance = new();
     }
 
     private sealed class ReportDrops : INodeMessage

@@ -1,5 +1,5 @@
 namespace HaActors.Host.Commands;
 
-/// <summary>What a management command came to.</summary>
-/// <param name="Ok">False: refused or failed, and <paramref name="Text"/> says why.</param>
+/// <summary>The result of a management command.</summary>
+/// <param name="Ok">False if the command was rejected or failed; <paramref name="Text"/> then has the reason.</param>
 public sealed record CommandResult(bool Ok, string Text);

@@ -7,12 +7,12 @@ using Sample = HaActors.Host.Commands.PrometheusText.Sample;
 namespace HaActors.Host.Commands;
 
 /// <summary>
-/// What this node counts under the names of HAProxy's own exporter for Prometheus (promex), so that its dashboards and alerts go on working. A metric
-/// that HAProxy has and we have no value for is left out.
+/// Exports this node's counters under the names of HAProxy's Prometheus exporter (promex), so that existing dashboards and alerts keep
+/// working. HAProxy metrics without a value here are omitted.
 /// </summary>
 internal static class HaproxyMetrics
 {
-    // METRIC:COLUMN of the statistics, with /ms where that is in milliseconds.
+    // METRIC:COLUMN pairs. /ms marks a statistics column in milliseconds.
     private const string Columns =
         "current_queue:qcur max_queue:qmax current_sessions:scur max_sessions:smax limit_sessions:slim sessions_total:stot bytes_in_total:bin "
         + "bytes_out_total:bout requests_denied_total:dreq responses_denied_total:dresp request_errors_total:ereq connection_errors_total:econ "
@@ -47,7 +47,7 @@ internal static class HaproxyMetrics
                     Add(text, $"haproxy_{owner}_{metric}", $"Column {column} of HAProxy's statistics.", samples);
             }
 
-            // A frontend is open or not; a server's state may have more to say, as has that of its checks.
+            // A frontend is only up or down. A server has more states, as do its checks.
             var states = owner == "server" ? States : States[..2];
             text.Gauge($"haproxy_{owner}_status", "1: this is its state.", own.SelectMany(line => states.Select(state => new Sample(StateOf(line) == state ? 1 : 0, [.. Labels(line), ("state", state)]))));
             text.Counter($"haproxy_{owner}_http_responses_total", "Answers by class of status.", own.Where(line => line.Of("hrsp_1xx").Length > 0).SelectMany(
@@ -67,7 +67,7 @@ internal static class HaproxyMetrics
 
     private static string StateOf(Line line) => line.Of("status") switch
     {
-        // One that is not checked counts as up, and HAProxy closes a frontend by stopping it.
+        // An unchecked server counts as up. HAProxy reports a closed frontend as STOP.
         "OPEN" or "no check" => "UP",
         "STOP" => "DOWN",
         var status => status,

@@ -12,11 +12,11 @@ internal static class NagiosText
 
         var state = worst.Level switch
         {
-            VerdictLevel.Bad => "CRITICAL",
-            VerdictLevel.Warning => "WARNING",
+            StatusLevel.Bad => "CRITICAL",
+            StatusLevel.Warning => "WARNING",
             _ => "OK",
         };
-        return string.Join('\n', findings.Skip(1).Select(finding => $"{finding.Level.Word()}: {TextOf(finding)}").Prepend($"{state}: {TextOf(worst)}"));
+        return string.Join('\n', findings.Skip(1).Select(finding => $"{finding.Level.ToDisplayName()}: {TextOf(finding)}").Prepend($"{state}: {TextOf(worst)}"));
     }
 
     // Nagios reads everything after a vertical bar as performance data.

@@ -10,50 +10,52 @@ using HaActors.Net.Proxy;
 namespace HaActors.Host.Commands;
 
 /// <summary>
-/// Carries out management commands by asking the guardian of this node; free of the tool that brings the commands in.
-/// Never throws; safe from every thread.
+/// Executes management commands by querying this node's guardian, independently of the interface that received them. Never throws.
+/// Thread-safe.
 /// </summary>
-/// <param name="limit">How long the guardian may take to answer.</param>
-/// <param name="reloader">Knows the configuration of the process.</param>
-/// <param name="giver">Who gives the orders, for the events.</param>
-internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloader reloader, string giver = "an operator")
+/// <param name="limit">Timeout for the guardian's reply.</param>
+/// <param name="reloader">Holds the configuration of the process.</param>
+/// <param name="issuer">The issuer of the commands, as recorded in events.</param>
+internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloader reloader, string issuer = "an operator")
 {
-    /// <summary>What there is to show.</summary>
+    /// <summary>The tables that can be shown.</summary>
     public static readonly string[] Subjects = ["status", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters"];
 
-    private const int HistoryOfVip = 20;
-    private const int MostEvents = 2000;
+    private const int VipHistoryLength = 20;
+    private const int MaxEvents = 2000;
 
-    // An order for a whole backend has a line for each server; who gave it must still fit in the event.
-    private const int LongestOrder = 200;
+    // A command for a whole backend returns one line per server. The text is truncated so that the issuer still fits in the event.
+    private const int MaxCommandTextLength = 200;
 
-    // Whoever bans more of the world has mistyped.
-    private const int ShortestPrefix4 = 8;
-    private const int ShortestPrefix6 = 16;
+    // A ban of a larger network is assumed to be a typo.
+    private const int MinPrefixLengthV4 = 8;
+    private const int MinPrefixLengthV6 = 16;
 
-    private static readonly TimeSpan ShortestBan = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinBanDuration = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FollowInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan DrainPollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Reports come once a second, and so do the counters in them: what is older says nothing.</summary>
-    private static readonly TimeSpan EmptyFor = TimeSpan.FromSeconds(3);
+    /// <summary>How long a node must appear empty. Counters are reported once a second, so a single reading may be stale.</summary>
+    private static readonly TimeSpan DrainSettleTime = TimeSpan.FromSeconds(3);
 
-    public NodeConsole(ICanTell guardian, TimeSpan limit, Reloader reloader)
-        : this(GuardianLink.To(guardian), limit, reloader)
+    public NodeConsole(ICanTell guardian, TimeSpan timeout, Reloader reloader)
+        : this(GuardianLink.To(guardian), timeout, reloader)
     {
     }
 
-    /// <summary>The same console for another giver of orders.</summary>
-    public NodeConsole By(string who) => new(guardian, limit, reloader, who);
+    /// <summary>Returns a console that attributes commands to another issuer.</summary>
+    public NodeConsole WithIssuer(string newIssuer) => new(guardian, limit, reloader, newIssuer);
 
     /// <summary>Shows a table.</summary>
     /// <param name="subject">One of <see cref="Subjects"/>.</param>
     /// <param name="output">table or json.</param>
-    public Task<CommandResult> ShowAsync(string subject, string output) => AnswerAsync(output, format => ShowAsync(subject, format));
+    public Task<CommandResult> ShowAsync(string subject, string output) => ExecuteAsync(output, format => ShowAsync(subject, format));
 
     /// <summary>Shows a table.</summary>
-    /// <param name="subject">One of <see cref="Subjects"/>, or one that is no web page: config, which tells where everything is, and ban, which tells who clients are.</param>
-    public Task<CommandResult> ShowAsync(string subject, RowFormat format) => AnswerAsync(async () => subject switch
+    /// <param name="subject">
+    /// One of <see cref="Subjects"/>, or config or ban. These two are not web pages, because they reveal the topology and client addresses.
+    /// </param>
+    public Task<CommandResult> ShowAsync(string subject, RowFormat format) => ExecuteAsync(async () => subject switch
     {
         "status" => Render((await FindingsAsync()).Select(StatusRow.Of).ToArray(), format),
         "vip" => Render((await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows, format),
@@ -67,7 +69,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         "limit" => Render((await Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows, format),
         "ban" => Render((await Ask<ClientMessages.BanTable>(ClientMessages.GetBans.Instance)).Rows, format),
         "counters" => Render((await Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance)).Rows, format),
-        _ => Refusal($"{subject}: nothing to show"),
+        _ => Failure($"{subject}: nothing to show"),
     });
 
     /// <summary>Shows status as a table, or as the output of a Nagios plugin.</summary>
@@ -75,9 +77,9 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     public Task<CommandResult> StatusAsync(string check, string output) => (check, output) switch
     {
         ("no", _) => ShowAsync("status", output),
-        ("yes", "table") => AnswerAsync(async () => new CommandResult(true, NagiosText.Of(await FindingsAsync()))),
-        ("yes", _) => Refused($"-o {output}: cannot be combined with -check yes"),
-        _ => Refused($"-check {check}: must be yes or no"),
+        ("yes", "table") => ExecuteAsync(async () => new CommandResult(true, NagiosText.Of(await FindingsAsync()))),
+        ("yes", _) => FailureTask($"-o {output}: cannot be combined with -check yes"),
+        _ => FailureTask($"-check {check}: must be yes or no"),
     };
 
     private async Task<IReadOnlyList<Finding>> FindingsAsync()
@@ -88,11 +90,11 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         }
         catch (RejoiningException e)
         {
-            return [new Finding(VerdictLevel.Warning, "node", e.Message, "", reloader.Current.Services.Node.Name)];
+            return [new Finding(StatusLevel.Warning, "node", e.Message, "", reloader.Current.Services.Node.Name)];
         }
     }
 
-    private async Task<IReadOnlyList<Finding>> ObservedFindingsAsync() => Verdict.Of(
+    private async Task<IReadOnlyList<Finding>> ObservedFindingsAsync() => StatusSummary.Of(
         (await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows,
         (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
         (await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows,
@@ -105,100 +107,100 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     public Task<CommandResult> ReloadAsync() => reloader.ReloadAsync();
 
-    /// <summary>Sets the admin state or the weight of a server, or with an empty name of all of the backend, on all nodes.</summary>
-    /// <param name="state">ready, drain, maint; empty: as it is.</param>
-    /// <param name="weight">0-256, or configured; empty: as it is.</param>
+    /// <summary>Sets a server's admin state or weight on all nodes. An empty server name selects all servers of the backend.</summary>
+    /// <param name="state">ready, drain or maint; empty leaves it unchanged.</param>
+    /// <param name="weight">0-256 or configured; empty leaves it unchanged.</param>
     public Task<CommandResult> SetServerAsync(string backend, string server, string state, string weight)
     {
-        var admin = AdminStates.Of(state);
+        var admin = AdminStates.Parse(state);
         if (state.Length > 0 && admin is null)
-            return Refused($"-state {state}: must be one of ready, drain, maint");
+            return FailureTask($"-state {state}: must be one of ready, drain, maint");
         var number = TrafficOverride.AsConfigured;
         if (weight.Length > 0 && weight != "configured" && !Endpoints.TryNumber(weight, 0, 256, out number))
-            return Refused($"-weight {weight}: must be 0-256, or configured");
-        return ChangeAsync(Named(backend, server), new AdminMessages.SetServer(backend, server, admin, weight.Length == 0 ? null : number));
+            return FailureTask($"-weight {weight}: must be 0-256, or configured");
+        return ChangeAsync(JoinNames(backend, server), new AdminMessages.SetServer(backend, server, admin, weight.Length == 0 ? null : number));
     }
 
     /// <summary>Shows the open sessions of this node.</summary>
-    /// <param name="frontend">Only those of a frontend; empty: of any. Likewise the others.</param>
-    public Task<CommandResult> SessionsAsync(string frontend, string backend, string server, string output) => AnswerAsync(output, async format =>
+    /// <param name="frontend">Filters by frontend; empty matches all. The other filters work the same way.</param>
+    public Task<CommandResult> SessionsAsync(string frontend, string backend, string server, string output) => ExecuteAsync(output, async format =>
     {
-        var which = new SessionFilter(null, Given(frontend), Given(backend), Given(server));
-        return Render((await Ask<AdminMessages.SessionTable>(new AdminMessages.GetSessions(which))).Rows, format);
+        var filter = new SessionFilter(null, NullIfEmpty(frontend), NullIfEmpty(backend), NullIfEmpty(server));
+        return Render((await Ask<AdminMessages.SessionTable>(new AdminMessages.GetSessions(filter))).Rows, format);
     });
 
-    /// <summary>Ends open sessions of this node.</summary>
+    /// <summary>Kills open sessions of this node.</summary>
     public Task<CommandResult> KillAsync(string id, string frontend, string backend, string server)
     {
         var number = 0L;
         if (id.Length > 0 && !(long.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number > 0))
-            return Refused($"-id {id}: must be the number of a session, as lb sessions shows it");
-        var which = new SessionFilter(id.Length == 0 ? null : number, Given(frontend), Given(backend), Given(server));
-        if (which == new SessionFilter())
-            return Refused("say which sessions: -id, -frontend, -backend or -server");
-        var subject = id.Length > 0 ? $"session {id}" : Named(backend.Length > 0 ? backend : frontend, server);
-        return ChangeAsync(subject, new AdminMessages.KillSessions(which));
+            return FailureTask($"-id {id}: must be the number of a session, as lb sessions shows it");
+        var filter = new SessionFilter(id.Length == 0 ? null : number, NullIfEmpty(frontend), NullIfEmpty(backend), NullIfEmpty(server));
+        if (filter == new SessionFilter())
+            return FailureTask("say which sessions: -id, -frontend, -backend or -server");
+        var subject = id.Length > 0 ? $"session {id}" : JoinNames(backend.Length > 0 ? backend : frontend, server);
+        return ChangeAsync(subject, new AdminMessages.KillSessions(filter));
     }
 
-    /// <summary>Turns the clients of a network away on all nodes.</summary>
-    /// <param name="time">How long, a duration.</param>
-    /// <param name="reason">For whoever asks; empty: an operator's word.</param>
+    /// <summary>Bans a client network on all nodes.</summary>
+    /// <param name="time">The duration of the ban.</param>
+    /// <param name="reason">Shown with the ban; defaults to "an operator" if empty.</param>
     public Task<CommandResult> AddBanAsync(string network, string time, string reason)
     {
         if (Networks.Parse(network) is not { } parsed)
-            return Refused($"-network {network}: {NetworkListReader.Rule}");
-        if (parsed.PrefixLength < (parsed.BaseAddress.GetAddressBytes().Length == 4 ? ShortestPrefix4 : ShortestPrefix6))
-            return Refused($"-network {network}: must be /{ShortestPrefix4} or longer, of IPv6 /{ShortestPrefix6}");
-        if (!Durations.TryParse(time, out var duration) || duration < ShortestBan || duration > Ban.Longest)
-            return Refused($"-time {time}: must be a duration with a unit, {Durations.Format(ShortestBan)}-{Durations.Format(Ban.Longest)}");
-        if (reason.Length > Ban.LongestCause || reason.Any(char.IsControl))
-            return Refused($"-reason: must have {Ban.LongestCause} characters at most, and no control characters");
-        var order = new ClientMessages.AddBan(parsed, duration, reason.Length == 0 ? "an operator" : reason);
-        return ChangeAsync("ban", order, $"set for {Durations.Format(duration)}");
+            return FailureTask($"-network {network}: {NetworkListReader.SyntaxMessage}");
+        if (parsed.PrefixLength < (parsed.BaseAddress.GetAddressBytes().Length == 4 ? MinPrefixLengthV4 : MinPrefixLengthV6))
+            return FailureTask($"-network {network}: must be /{MinPrefixLengthV4} or longer, of IPv6 /{MinPrefixLengthV6}");
+        if (!Durations.TryParse(time, out var duration) || duration < MinBanDuration || duration > Ban.MaxDuration)
+            return FailureTask($"-time {time}: must be a duration with a unit, {Durations.Format(MinBanDuration)}-{Durations.Format(Ban.MaxDuration)}");
+        if (reason.Length > Ban.MaxCauseLength || reason.Any(char.IsControl))
+            return FailureTask($"-reason: must have {Ban.MaxCauseLength} characters at most, and no control characters");
+        var command = new ClientMessages.AddBan(parsed, duration, reason.Length == 0 ? "an operator" : reason);
+        return ChangeAsync("ban", command, $"set for {Durations.Format(duration)}");
     }
 
-    /// <summary>Lets them in again.</summary>
+    /// <summary>Lifts a ban.</summary>
     public Task<CommandResult> RemoveBanAsync(string network) => Networks.Parse(network) is { } parsed
         ? ChangeAsync("ban", new ClientMessages.RemoveBan(parsed), "lifted")
-        : Refused($"-network {network}: {NetworkListReader.Rule}");
+        : FailureTask($"-network {network}: {NetworkListReader.SyntaxMessage}");
 
     /// <summary>All metrics in Prometheus' text format.</summary>
-    public Task<CommandResult> MetricsAsync() => AnswerAsync(async () => new CommandResult(true, await NodeMetrics.TextAsync(this)));
+    public Task<CommandResult> MetricsAsync() => ExecuteAsync(async () => new CommandResult(true, await NodeMetrics.TextAsync(this)));
 
     /// <summary>The counters of this node in HAProxy's CSV format.</summary>
-    public Task<CommandResult> CsvAsync() => AnswerAsync(async () =>
+    public Task<CommandResult> CsvAsync() => ExecuteAsync(async () =>
         new CommandResult(true, (await Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance)).Text));
 
-    private static string? Given(string value) => value.Length == 0 ? null : value;
+    private static string? NullIfEmpty(string value) => value.Length == 0 ? null : value;
 
-    /// <summary>Has a frontend listen or not, on all nodes.</summary>
+    /// <summary>Enables or disables a frontend's listeners on all nodes.</summary>
     /// <param name="state">ready or drain.</param>
-    public Task<CommandResult> SetFrontendAsync(string frontend, string state) => AdminStates.Of(state) is { } admin and not AdminState.Maint
+    public Task<CommandResult> SetFrontendAsync(string frontend, string state) => AdminStates.Parse(state) is { } admin and not AdminState.Maint
         ? ChangeAsync(frontend, new AdminMessages.SetFrontend(frontend, admin))
-        : Refused($"-state {state}: must be ready or drain");
+        : FailureTask($"-state {state}: must be ready or drain");
 
     public Task<CommandResult> UndrainAsync(string node) => ChangeAsync(node, new AdminMessages.DrainNode(node, false));
 
     public Task<CommandResult> ForgetAsync(string node) => ChangeAsync(node, new AdminMessages.ForgetNode(node));
 
-    /// <summary>Drains a node, and on request waits until it has neither VIPs nor connections.</summary>
+    /// <summary>Drains a node and optionally waits until it has no VIPs or connections.</summary>
     /// <param name="wait">yes or no.</param>
     /// <param name="timeout">How long to wait, as a duration with a unit.</param>
-    /// <param name="progress">Takes a line whenever something has changed.</param>
+    /// <param name="progress">Receives a line on every change.</param>
     public async Task<CommandResult> DrainAsync(string node, string wait, string timeout, Action<string> progress, CancellationToken stop)
     {
         if (wait is not ("yes" or "no"))
-            return Refusal($"-wait {wait}: must be yes or no");
-        if (!Durations.TryParse(timeout, out var longest) || longest <= TimeSpan.Zero)
-            return Refusal($"-timeout {timeout}: must be a duration with a unit, such as 5m");
+            return Failure($"-wait {wait}: must be yes or no");
+        if (!Durations.TryParse(timeout, out var maxWait) || maxWait <= TimeSpan.Zero)
+            return Failure($"-timeout {timeout}: must be a duration with a unit, such as 5m");
         var drained = await ChangeAsync(node, new AdminMessages.DrainNode(node, true));
         if (!drained.Ok || wait == "no")
             return drained;
         progress(drained.Text);
-        return await AnswerAsync(() => EmptyAsync(node, longest, progress, stop));
+        return await ExecuteAsync(() => WaitUntilDrainedAsync(node, maxWait, progress, stop));
     }
 
-    private async Task<CommandResult> EmptyAsync(string node, TimeSpan longest, Action<string> progress, CancellationToken stop)
+    private async Task<CommandResult> WaitUntilDrainedAsync(string node, TimeSpan maxWait, Action<string> progress, CancellationToken stop)
     {
         var (start, empty, last) = (Stopwatch.GetTimestamp(), (long?)null, "");
         while (true)
@@ -210,21 +212,21 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
                 progress(left);
             last = left;
             empty = row is { Vips: 0, Sessions: 0 } ? empty ?? Stopwatch.GetTimestamp() : null;
-            if (empty is { } since && Stopwatch.GetElapsedTime(since) >= EmptyFor)
+            if (empty is { } since && Stopwatch.GetElapsedTime(since) >= DrainSettleTime)
                 return new CommandResult(true, $"{node} is empty");
-            if (Stopwatch.GetElapsedTime(start) >= longest)
-                return Refusal($"{left} after {Durations.Format(longest)}; the node stays drained");
+            if (Stopwatch.GetElapsedTime(start) >= maxWait)
+                return Failure($"{left} after {Durations.Format(maxWait)}; the node stays drained");
             await Task.Delay(DrainPollInterval, stop);
         }
     }
 
-    /// <summary>The rule that decided where a VIP is, every node with why it is not there, and what happened to it lately.</summary>
-    public Task<CommandResult> ExplainAsync(string vip, string output) => AnswerAsync(output, async format =>
+    /// <summary>Explains a VIP's placement: the deciding rule, why each other node was not chosen, and recent events.</summary>
+    public Task<CommandResult> ExplainAsync(string vip, string output) => ExecuteAsync(output, async format =>
     {
         var explained = await Ask<AdminMessages.ExplainTable>(new AdminMessages.ExplainVip(vip));
         if (explained.Failure is { } failure)
-            return Refusal(failure);
-        var history = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(HistoryOfVip, vip, 0));
+            return Failure(failure);
+        var history = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(VipHistoryLength, vip, 0));
         return Render<AdminMessages.ExplainRow>(
             [
                 .. explained.Rows,
@@ -233,40 +235,40 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
             format);
     });
 
-    /// <summary>The stick tables, or with a backend what is in its own.</summary>
-    /// <param name="key">Only this one; empty: all. Likewise <paramref name="server"/>.</param>
-    public Task<CommandResult> StickTableAsync(string backend, string key, string server, string output) => AnswerAsync(output, async format =>
+    /// <summary>Lists the stick tables or, if a backend is given, the entries of its table.</summary>
+    /// <param name="key">Filters by key; empty matches all. <paramref name="server"/> works the same way.</param>
+    public Task<CommandResult> StickTableAsync(string backend, string key, string server, string output) => ExecuteAsync(output, async format =>
     {
         if (backend.Length == 0 && (key.Length > 0 || server.Length > 0))
-            return Refusal("-key and -server: must come with -backend");
+            return Failure("-key and -server: must come with -backend");
         if (backend.Length == 0)
             return Render((await Ask<AdminMessages.StickTables>(AdminMessages.GetStickTables.Instance)).Rows, format);
-        var entries = await Ask<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries(backend, Given(key), Given(server)));
-        return entries.Failure is { } failure ? Refusal(failure) : Render(entries.Rows, format);
+        var entries = await Ask<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries(backend, NullIfEmpty(key), NullIfEmpty(server)));
+        return entries.Failure is { } failure ? Failure(failure) : Render(entries.Rows, format);
     });
 
-    /// <summary>What would move if a node was lost, drained or joined; at most one of the names may be given.</summary>
-    public Task<CommandResult> PlanAsync(string lose, string drain, string join, string output) => AnswerAsync(output, async format =>
+    /// <summary>Simulates which VIPs would move if a node failed, was drained or joined. At most one node name may be given.</summary>
+    public Task<CommandResult> PlanAsync(string lose, string drain, string join, string output) => ExecuteAsync(output, async format =>
     {
         var changes = new[] { ("lose", lose), ("drain", drain), ("join", join) }.Where(change => change.Item2.Length > 0).ToArray();
         if (changes.Length > 1)
-            return Refusal("-lose, -drain and -join: must be one of them at a time");
+            return Failure("-lose, -drain and -join: must be one of them at a time");
         var (change, node) = changes.FirstOrDefault(("", ""));
-        var imagined = await Ask<AdminMessages.WhatIfTable>(new AdminMessages.WhatIf(change, node));
-        return imagined.Failure is { } failure ? Refusal(failure) : Render(imagined.Rows, format);
+        var simulated = await Ask<AdminMessages.WhatIfTable>(new AdminMessages.WhatIf(change, node));
+        return simulated.Failure is { } failure ? Failure(failure) : Render(simulated.Rows, format);
     });
 
-    /// <summary>The newest events of the cluster, and on request those to come.</summary>
-    /// <param name="subject">Only what concerns this VIP, node or server; empty: all.</param>
-    /// <param name="follow">yes: goes on until the client leaves.</param>
-    /// <param name="progress">Takes the lines before the last.</param>
+    /// <summary>Shows the cluster's latest events and optionally follows new ones.</summary>
+    /// <param name="subject">Filters by VIP, node or server; empty matches all.</param>
+    /// <param name="follow">yes continues until the client disconnects.</param>
+    /// <param name="progress">Receives the lines that precede the final result.</param>
     public Task<CommandResult> EventsAsync(
-        string last, string subject, string follow, string output, Action<string> progress, CancellationToken stop) => AnswerAsync(output, async format =>
+        string last, string subject, string follow, string output, Action<string> progress, CancellationToken stop) => ExecuteAsync(output, async format =>
     {
-        if (!int.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var count) || count is < 1 or > MostEvents)
-            return Refusal($"-last {last}: must be a whole number, 1-{MostEvents}");
+        if (!int.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var count) || count is < 1 or > MaxEvents)
+            return Failure($"-last {last}: must be a whole number, 1-{MaxEvents}");
         if (follow is not ("yes" or "no"))
-            return Refusal($"-follow {follow}: must be yes or no");
+            return Failure($"-follow {follow}: must be yes or no");
         var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(count, subject, 0));
         if (follow == "no")
             return Render(events.Rows, format);
@@ -284,7 +286,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     {
         try
         {
-            var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(MostEvents, subject, cursor));
+            var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(MaxEvents, subject, cursor));
             return events.Cursor < cursor ? await NextEventsAsync(subject, 0) : events;
         }
         catch (RejoiningException)
@@ -293,39 +295,39 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         }
     }
 
-    private static CommandResult Refusal(string rule) => new(false, rule);
+    private static CommandResult Failure(string message) => new(false, message);
 
-    private static Task<CommandResult> Refused(string rule) => Task.FromResult(Refusal(rule));
+    private static Task<CommandResult> FailureTask(string message) => Task.FromResult(Failure(message));
 
-    private static string Named(params string[] names) => string.Join('/', names.Where(name => name.Length > 0));
+    private static string JoinNames(params string[] names) => string.Join('/', names.Where(name => name.Length > 0));
 
-    /// <summary>Has an order carried out, and the cluster remember who gave it.</summary>
-    /// <param name="subject">What the event is about.</param>
-    /// <param name="said">What the event says, if not the answer: whoever sees how things are sees events, but not who the clients are.</param>
-    private Task<CommandResult> ChangeAsync(string subject, INodeQuery order, string? said = null) => AnswerAsync(async () =>
+    /// <summary>Executes a command and records it, with its issuer, in the cluster's events.</summary>
+    /// <param name="subject">The subject of the event.</param>
+    /// <param name="eventText">Replaces the reply as the event text. Read-only users see events but must not see client addresses.</param>
+    private Task<CommandResult> ChangeAsync(string subject, INodeQuery command, string? eventText = null) => ExecuteAsync(async () =>
     {
-        var result = await Ask<AdminMessages.ChangeResult>(order);
+        var result = await Ask<AdminMessages.ChangeResult>(command);
         if (result.Accepted)
         {
-            var text = (said ?? result.Text).Replace("\n", "; ", StringComparison.Ordinal);
-            if (text.Length > LongestOrder)
-                text = $"{text[..LongestOrder]}…";
-            guardian.Tell(new EventMessages.Ordered(subject, $"{text}, by {giver}"));
+            var text = (eventText ?? result.Text).Replace("\n", "; ", StringComparison.Ordinal);
+            if (text.Length > MaxCommandTextLength)
+                text = $"{text[..MaxCommandTextLength]}…";
+            guardian.Tell(new EventMessages.CommandExecuted(subject, $"{text}, by {issuer}"));
         }
 
         return new CommandResult(result.Accepted, result.Text);
     });
 
-    /// <summary>What a command answers in the form that the operator asked for, table or json; another form is refused.</summary>
-    private Task<CommandResult> AnswerAsync(string output, Func<RowFormat, Task<CommandResult>> command) => output switch
+    /// <summary>Runs a command with the requested output format. Rejects formats other than table and json.</summary>
+    private Task<CommandResult> ExecuteAsync(string output, Func<RowFormat, Task<CommandResult>> command) => output switch
     {
-        "table" => AnswerAsync(() => command(RowFormat.Table)),
-        "json" => AnswerAsync(() => command(RowFormat.Json)),
-        _ => Refused($"-o {output}: must be table or json"),
+        "table" => ExecuteAsync(() => command(RowFormat.Table)),
+        "json" => ExecuteAsync(() => command(RowFormat.Json)),
+        _ => FailureTask($"-o {output}: must be table or json"),
     };
 
-    /// <summary>What a command answers; whatever it throws is an answer as well.</summary>
-    private async Task<CommandResult> AnswerAsync(Func<Task<CommandResult>> command)
+    /// <summary>Runs a command and converts any exception to a failed result.</summary>
+    private async Task<CommandResult> ExecuteAsync(Func<Task<CommandResult>> command)
     {
         try
         {
@@ -333,24 +335,24 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         }
         catch (OperationCanceledException)
         {
-            return Refusal("nobody waits for the answer any longer");
+            return Failure("nobody waits for the answer any longer");
         }
         catch (RejoiningException e)
         {
-            return Refusal(e.Message);
+            return Failure(e.Message);
         }
         catch (AskTimeoutException)
         {
-            return Refusal($"this node did not answer within {limit.TotalSeconds:0.#} s");
+            return Failure($"this node did not answer within {limit.TotalSeconds:0.#} s");
         }
         catch (Exception e)
         {
-            return Refusal($"this node failed to answer: {e.Message}");
+            return Failure($"this node failed to answer: {e.Message}");
         }
     }
 
-    /// <summary>The answer itself, for who makes more of it than a text.</summary>
-    /// <exception cref="AskTimeoutException">There was none in time.</exception>
+    /// <summary>Returns the raw reply, for callers that need more than text.</summary>
+    /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
     public Task<T> Ask<T>(INodeQuery query) => guardian.AskAsync<T>(query, limit);
 
     private static CommandResult Render(AdminMessages.HealthTable table, RowFormat format) =>

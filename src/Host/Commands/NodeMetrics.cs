@@ -6,11 +6,13 @@ using Sample = HaActors.Host.Commands.PrometheusText.Sample;
 
 namespace HaActors.Host.Commands;
 
-/// <summary>The tables in numbers, for a monitor. Names and labels are relied on by alerts: add to them, never change them.</summary>
+/// <summary>
+/// Exports the status tables as metrics. Alerts depend on the names and labels: add new ones, but never change existing ones.
+/// </summary>
 internal static class NodeMetrics
 {
     /// <summary>All metrics in Prometheus' text format.</summary>
-    /// <exception cref="Akka.Actor.AskTimeoutException">The node did not answer in time.</exception>
+    /// <exception cref="Akka.Actor.AskTimeoutException">The node did not reply in time.</exception>
     public static async Task<string> TextAsync(NodeConsole node)
     {
         var text = new PrometheusText();
@@ -19,7 +21,7 @@ internal static class NodeMetrics
         var servers = (await node.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows;
         var traffic = (await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows;
         var problems = (await node.Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows;
-        StatusMetrics.Add(text, Verdict.Of(vips.Rows, nodes, servers, traffic, problems), problems);
+        StatusMetrics.Add(text, StatusSummary.Of(vips.Rows, nodes, servers, traffic, problems), problems);
         Add(text, vips);
         Add(text, nodes);
         Add(text, servers);
@@ -50,9 +52,9 @@ internal static class NodeMetrics
             row => new Sample(row.State == "master" ? 1 : 0, ("vip", row.Name))))
         .Gauge("haactors_vip_slots", "Of a VIP that all nodes serve: how many of its 1024 slots the node has.", Shares(vips, row => row.Slots))
         .Gauge("haactors_vip_connections", "Open connections to a VIP that all nodes serve, by node.", Shares(vips, row => row.Connections))
-        .Histogram("haactors_vip_gap_seconds", "How long VIPs had no owner before this node took them.", [new(GapTimes.Bounds, vips.Gaps.Counts, vips.Gaps.Seconds)]);
+        .Histogram("haactors_vip_gap_seconds", "How long VIPs had no owner before this node took them.", [new(FailoverGapHistogram.Bounds, vips.Gaps.Counts, vips.Gaps.Seconds)]);
 
-    /// <summary>NODE:NUMBER of each VIP.</summary>
+    /// <summary>Converts each VIP's NODE:NUMBER pairs to samples.</summary>
     private static IEnumerable<Sample> Shares(AdminMessages.VipTable vips, Func<AdminMessages.VipRow, string> column) =>
         from row in vips.Rows
         from share in column(row).Split(' ', StringSplitOptions.RemoveEmptyEntries)

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace HaActors.Host.Commands;
 
-/// <summary>Writes metrics in Prometheus' text format, version 0.0.4: one line a sample, all samples of a metric together below what it means.</summary>
+/// <summary>Writes metrics in the Prometheus text format 0.0.4: one line per sample, grouped under the metric's HELP line.</summary>
 internal sealed class PrometheusText
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
@@ -11,7 +11,7 @@ internal sealed class PrometheusText
     private readonly StringBuilder _text = new();
 
     /// <summary>A value that goes up and down.</summary>
-    /// <param name="help">What it counts, in which unit; one sentence.</param>
+    /// <param name="help">One sentence that describes the metric and its unit.</param>
     public PrometheusText Gauge(string name, string help, IEnumerable<Sample> samples) => Add(name, "gauge", help, samples);
 
     /// <summary>A count since the start of a process; its name ends with <c>_total</c>.</summary>
@@ -65,10 +65,10 @@ internal sealed class PrometheusText
     private static string Escaped(string label) =>
         label.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 
-    /// <summary>One value of a metric, and what it is of.</summary>
+    /// <summary>One value of a metric, with its labels.</summary>
     public sealed record Sample(double Value, params (string Name, string Value)[] Labels);
 
-    /// <summary>How many values there were up to each bound, each counted once.</summary>
-    /// <param name="Counts">One more than there are bounds, for the rest; those that are not there are 0.</param>
+    /// <summary>Non-cumulative bucket counts of a histogram.</summary>
+    /// <param name="Counts">One count per bound, plus one for overflow. Missing counts are 0.</param>
     public sealed record Distribution(IReadOnlyList<double> Bounds, IReadOnlyList<long> Counts, double Sum, params (string Name, string Value)[] Labels);
 }

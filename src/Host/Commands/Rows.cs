@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace HaActors.Host.Commands;
 
-/// <summary>Forms of a table.</summary>
+/// <summary>Output formats for a table.</summary>
 internal enum RowFormat
 {
     /// <summary>Aligned columns, for a terminal.</summary>
@@ -18,13 +18,13 @@ internal enum RowFormat
     Html,
 }
 
-/// <summary>How rows are shown. The columns are the properties of the row's type in their order.</summary>
+/// <summary>Renders rows. The columns are the row type's properties, in declaration order.</summary>
 internal static class Rows
 {
     private static readonly JsonSerializerOptions Json = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        // The reader is a terminal or a program; web pages take ToHtml.
+        // Relaxed escaping is safe for terminals and programs. Web pages use ToHtml.
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
@@ -35,14 +35,14 @@ internal static class Rows
         _ => ToTable(rows),
     };
 
-    /// <summary>An array of flat objects, an object a line.</summary>
+    /// <summary>An array of flat objects, one per line.</summary>
     public static string ToJson<T>(IReadOnlyCollection<T> rows) =>
         rows.Count == 0 ? "[]" : $"[\n{string.Join(",\n", rows.Select(r => "  " + JsonSerializer.Serialize(r, Json)))}\n]";
 
-    /// <summary>One row by itself, for what has no end: an object, or its cells.</summary>
+    /// <summary>Renders a single row for streaming output, as a JSON object or as cells.</summary>
     public static string Line<T>(T row, RowFormat format) => format == RowFormat.Json
         ? JsonSerializer.Serialize(row, Json)
-        : string.Join("  ", typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance).Select(c => Shown(c.GetValue(row))));
+        : string.Join("  ", typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance).Select(c => FormatCell(c.GetValue(row))));
 
     /// <summary>Aligned columns under their names.</summary>
     public static string ToTable<T>(IReadOnlyCollection<T> rows)
@@ -50,10 +50,10 @@ internal static class Rows
         var columns = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
         return Aligned(
             [.. columns.Select(c => JsonNamingPolicy.CamelCase.ConvertName(c.Name))],
-            rows.Select(row => columns.Select(c => Shown(c.GetValue(row))).ToArray()));
+            rows.Select(row => columns.Select(c => FormatCell(c.GetValue(row))).ToArray()));
     }
 
-    /// <summary>Lines of cells, each column as wide as its widest.</summary>
+    /// <summary>Pads each column to the width of its widest cell.</summary>
     public static string Aligned(string[] head, IEnumerable<string[]> rows)
     {
         string[][] lines = [head, .. rows.Select(row => row.Select(Printable.Of).ToArray())];
@@ -61,17 +61,17 @@ internal static class Rows
         return string.Join('\n', lines.Select(line => string.Join("  ", line.Select((cell, i) => cell.PadRight(widths[i]))).TrimEnd()));
     }
 
-    /// <summary>A table element; the cells are encoded, whatever is in them.</summary>
+    /// <summary>Renders an HTML table with encoded cells.</summary>
     public static string ToHtml<T>(IReadOnlyCollection<T> rows)
     {
         var columns = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
         static string Line(string element, IEnumerable<string> cells) =>
             $"<tr>{string.Concat(cells.Select(cell => $"<{element}>{HtmlEncoder.Default.Encode(cell)}</{element}>"))}</tr>\n";
         var head = Line("th", columns.Select(c => JsonNamingPolicy.CamelCase.ConvertName(c.Name)));
-        return $"<table>\n{head}{string.Concat(rows.Select(row => Line("td", columns.Select(c => Shown(c.GetValue(row))))))}</table>\n";
+        return $"<table>\n{head}{string.Concat(rows.Select(row => Line("td", columns.Select(c => FormatCell(c.GetValue(row))))))}</table>\n";
     }
 
-    private static string Shown(object? value) => value switch
+    private static string FormatCell(object? value) => value switch
     {
         null or "" => "-",
         true => "yes",

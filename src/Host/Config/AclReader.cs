@@ -7,10 +7,10 @@ using HaActors.Net.Proxy.Http.Rules;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads <c>acls</c>, whose words are HAProxy's, and the conditions that combine them.</summary>
+/// <summary>Reads <c>acls</c>, which use HAProxy's keywords, and the conditions that combine them.</summary>
 internal sealed class AclReader
 {
-    private const string Rule =
+    private const string SyntaxMessage =
         "must be one of: path, path-beg, path-end, path-sub, path-reg, url, url-beg and so on, hdr(NAME), hdr-beg(NAME), hdr-end(NAME), hdr-sub(NAME), hdr-reg(NAME), "
         + "fhdr(NAME) and so on, each with -i or not and values; method METHOD…; src NETWORK…; nbsrv(BACKEND) lt NUMBER; src-rate(NAME,PERIOD) gt NUMBER; src-conns(NAME) gt NUMBER; "
         + "sni NAME…, sni-end and so on; stopping; status NUMBER or FIRST-LAST…; ssl-fc; dst-port NUMBER or FIRST-LAST…; var(NAME), var-beg(NAME) and so on";
@@ -24,7 +24,7 @@ internal sealed class AclReader
         ["-reg"] = HttpMatch.Regex,
     };
 
-    private static readonly Dictionary<string, HttpSubject> Named = new()
+    private static readonly Dictionary<string, HttpSubject> NamedSubjects = new()
     {
         ["hdr"] = HttpSubject.Header,
         ["fhdr"] = HttpSubject.FullHeader,
@@ -54,15 +54,15 @@ internal sealed class AclReader
         }
     }
 
-    /// <summary>Reads an expression: names of acls with and, or, not (or !) and parentheses.</summary>
-    /// <param name="at">Where it stands.</param>
+    /// <summary>Parses an expression of ACL names with and, or, not (or !) and parentheses.</summary>
+    /// <param name="at">The value that errors are reported against.</param>
     /// <returns>Null after an error.</returns>
     public HttpCondition? Condition(string expression, ConfigScalar at)
     {
         var words = new Queue<string>(expression.Replace("(", " ( ").Replace(")", " ) ").Replace("!", " not ").Split(' ', StringSplitOptions.RemoveEmptyEntries));
         try
         {
-            var condition = Either(words);
+            var condition = ParseOr(words);
             if (words.Count > 0)
                 throw new FormatException($"{words.Peek()}: expected and, or, or the end");
             return condition;
@@ -74,39 +74,39 @@ internal sealed class AclReader
         }
     }
 
-    private HttpCondition Either(Queue<string> words)
+    private HttpCondition ParseOr(Queue<string> words)
     {
-        var parts = new List<HttpCondition> { Both(words) };
+        var parts = new List<HttpCondition> { ParseAnd(words) };
         while (words.TryPeek(out var word) && word == "or")
         {
             words.Dequeue();
-            parts.Add(Both(words));
+            parts.Add(ParseAnd(words));
         }
 
         return parts.Count == 1 ? parts[0] : new HttpCondition.Any([.. parts]);
     }
 
-    private HttpCondition Both(Queue<string> words)
+    private HttpCondition ParseAnd(Queue<string> words)
     {
-        var parts = new List<HttpCondition> { One(words) };
+        var parts = new List<HttpCondition> { ParseOperand(words) };
         while (words.TryPeek(out var word) && word is "and")
         {
             words.Dequeue();
-            parts.Add(One(words));
+            parts.Add(ParseOperand(words));
         }
 
         return parts.Count == 1 ? parts[0] : new HttpCondition.All([.. parts]);
     }
 
-    private HttpCondition One(Queue<string> words)
+    private HttpCondition ParseOperand(Queue<string> words)
     {
         if (!words.TryDequeue(out var word))
             throw new FormatException("ends where the name of an acl should stand");
         if (word == "not")
-            return new HttpCondition.Not(One(words));
+            return new HttpCondition.Not(ParseOperand(words));
         if (word == "(")
         {
-            var inner = Either(words);
+            var inner = ParseOr(words);
             return words.TryDequeue(out var close) && close == ")" ? inner : throw new FormatException("a parenthesis is not closed");
         }
 
@@ -120,10 +120,10 @@ internal sealed class AclReader
     {
         try
         {
-            var words = RuleWords.Split(line.Text) ?? throw new FormatException("a quote is not closed");
+            var words = RuleTokenizer.Split(line.Text) ?? throw new FormatException("a quote is not closed");
             if (words is [_, .., "-f", var file])
-                _section.Reading.NoteFile(line.Path, file);
-            return words.Count == 0 ? throw new FormatException(Rule) : Parse(words);
+                _section.Reading.RecordFile(line.Path, file);
+            return words.Count == 0 ? throw new FormatException(SyntaxMessage) : Parse(words);
         }
         catch (Exception error) when (error is FormatException or ArgumentException or NotSupportedException)
         {
@@ -134,14 +134,14 @@ internal sealed class AclReader
 
     private static HttpCondition Parse(List<string> words)
     {
-        var (name, argument) = RuleWords.Call(words[0]);
+        var (name, argument) = RuleTokenizer.SplitCall(words[0]);
         var ignoreCase = words.Count > 1 && words[1] == "-i";
         ImmutableArray<string> values = [.. words.Skip(ignoreCase ? 2 : 1)];
         if (values is [.. var flags, var file] && string.Join(' ', flags) is "-f" or "-M -f")
         {
-            // Of a map (-M) the first word of each line.
+            // For a map file (-M), use the first word of each line.
             values = [.. ListFile.Read(file).Select(line => flags.Length > 1 ? line.Split([' ', '\t'], 2)[0] : line)];
-            // A list that has become empty matches nobody, and must not keep a reload from succeeding.
+            // An empty list matches nothing. It must not make a reload fail.
             if (values.IsEmpty)
                 return new HttpCondition.Any([]);
         }
@@ -152,8 +152,8 @@ internal sealed class AclReader
             return Text(HttpSubject.ServerName, "", match, values, ignoreCase: true);
         if (name.StartsWith("url", StringComparison.Ordinal) && argument is null && Matches.TryGetValue(name[3..], out match) && !values.IsEmpty)
             return Text(HttpSubject.Url, "", match, values, ignoreCase);
-        var what = name.Split('-')[0];
-        if (argument is not null && Named.TryGetValue(what, out var subject) && Matches.TryGetValue(name[what.Length..], out match))
+        var fetch = name.Split('-')[0];
+        if (argument is not null && NamedSubjects.TryGetValue(fetch, out var subject) && Matches.TryGetValue(name[fetch.Length..], out match))
         {
             if (!HttpNames.IsToken(argument))
                 throw new FormatException($"{argument}: must be the name of a {(subject == HttpSubject.Variable ? "variable" : "header")}");
@@ -168,26 +168,26 @@ internal sealed class AclReader
             ("src", null) when !values.IsEmpty => new HttpCondition.Source([.. values.Select(Network)]),
             ("nbsrv", { } backend) when values is ["lt", var count] => new HttpCondition.ServersBelow(backend, Number(count, 1, 10_000)),
             ("src-rate", { } table) when values is ["gt", var count] && table.Split(',') is [var named, var period] =>
-                new HttpCondition.Rate(named, RuleWords.Period(period.Trim()), Number(count, 0, int.MaxValue)),
+                new HttpCondition.Rate(named, RuleTokenizer.ParsePeriod(period.Trim()), Number(count, 0, int.MaxValue)),
             ("src-conns", { } named) when values is ["gt", var count] => new HttpCondition.Connections(named, Number(count, 0, int.MaxValue)),
             ("stopping", null) when values.IsEmpty && !ignoreCase => new HttpCondition.Stopping(),
             ("ssl-fc", null) when values.IsEmpty && !ignoreCase => new HttpCondition.Tls(),
             ("dst-port", null) when !values.IsEmpty => Ranges(values, 1, 65535, (first, last) => new HttpCondition.Port(first, last)),
             ("status", null) when !values.IsEmpty => Ranges(values, 100, 999, (first, last) => new HttpCondition.Status(first, last)),
-            _ => throw new FormatException(Rule),
+            _ => throw new FormatException(SyntaxMessage),
         };
     }
 
     private static HttpCondition.Text Text(HttpSubject subject, string name, HttpMatch match, ImmutableArray<string> values, bool ignoreCase)
     {
-        if (values.Any(value => value.Any(letter => letter > 0xFF)))
+        if (values.Any(value => value.Any(c => c > 0xFF)))
             throw new FormatException("values must be of Latin-1: heads of HTTP are bytes");
         foreach (var value in match == HttpMatch.Regex ? values : [])
             Patterns.Compile(value, ignoreCase);
         return new HttpCondition.Text(subject, name, match, values, ignoreCase);
     }
 
-    private static IPNetwork Network(string text) => Networks.Parse(text) ?? throw new FormatException($"{text}: {NetworkListReader.Rule}");
+    private static IPNetwork Network(string text) => Networks.Parse(text) ?? throw new FormatException($"{text}: {NetworkListReader.SyntaxMessage}");
 
     private static HttpCondition Ranges(ImmutableArray<string> ranges, int min, int max, Func<int, int, HttpCondition> within)
     {

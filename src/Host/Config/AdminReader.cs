@@ -6,8 +6,8 @@ namespace HaActors.Host.Config;
 /// <summary>Reads <c>ha.admin</c>.</summary>
 internal static class AdminReader
 {
-    /// <summary>sun_path of unix(7) less its final zero.</summary>
-    public const int LongestSocketPath = 107;
+    /// <summary>The size of sun_path in unix(7), without the terminating zero.</summary>
+    public const int MaxSocketPathLength = 107;
 
     private static readonly Dictionary<string, PbmLevel> Levels = Enum.GetValues<PbmLevel>().ToDictionary(level => level.ToString().ToLowerInvariant());
 
@@ -22,8 +22,8 @@ internal static class AdminReader
         return settings;
     }
 
-    /// <summary>Whether a socket file can be there.</summary>
-    public static bool IsSocketPath(string path) => path.StartsWith('/') && !path.EndsWith('/') && Encoding.UTF8.GetByteCount(path) <= LongestSocketPath;
+    /// <summary>Whether the path is valid for a Unix socket.</summary>
+    public static bool IsSocketPath(string path) => path.StartsWith('/') && !path.EndsWith('/') && Encoding.UTF8.GetByteCount(path) <= MaxSocketPathLength;
 
     private static PetabridgeSettings? ReadPetabridge(Section section)
     {
@@ -55,7 +55,7 @@ internal static class AdminReader
 
         var socket = section.Scalar("socket");
         if (socket is { Text.Length: > 0 } && !IsSocketPath(socket.Text))
-            section.Reading.Fail(socket, $"must be the absolute path of a socket file, {LongestSocketPath} bytes at most, or empty");
+            section.Reading.Fail(socket, $"must be the absolute path of a socket file, {MaxSocketPathLength} bytes at most, or empty");
         var group = section.Scalar("group");
         if (group is { Text.Length: > 0 } && !Names.IsAccountName(group.Text))
             section.Reading.Fail(group, Names.AccountRule);

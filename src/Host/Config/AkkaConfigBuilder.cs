@@ -4,10 +4,10 @@ using HaActors.Actors.Intent;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Makes the text of the actor system's configuration from our settings.</summary>
+/// <summary>Generates the actor system's HOCON configuration from the host settings.</summary>
 internal static class AkkaConfigBuilder
 {
-    /// <summary>What we set; the operator's own akka block (<see cref="HostSettings.Akka"/>) goes over it.</summary>
+    /// <summary>Builds the base configuration. The operator's akka block (<see cref="HostSettings.Akka"/>) overrides it.</summary>
     public static string Build(HostSettings settings)
     {
         var node = settings.Services.Node;
@@ -39,15 +39,15 @@ internal static class AkkaConfigBuilder
                 }
               }
               cluster {
-                # The host decides whom to join (JoinRules). A new process at the address of a dead one waits until that is removed.
+                # The host decides whom to join (JoinPolicy). A new process at the address of a dead one waits until that is removed.
                 seed-nodes = []
                 retry-unsuccessful-join-after = 200ms
                 # A join or a leave needs several rounds of both.
                 gossip-interval = 250ms
                 leader-actions-interval = 250ms
                 unreachable-nodes-reaper-interval = 500ms
-                roles = [{{HoconText.Quote(NodeView.RolePrefix + node.Name)}}, {{NodeView.IntentRole}}]
-                app-version = {{HoconText.Quote(NodeView.ProtocolVersion)}}
+                roles = [{{HoconText.Quote(Membership.RolePrefix + node.Name)}}, {{Membership.IntentRole}}]
+                app-version = {{HoconText.Quote(Membership.ProtocolVersion)}}
                 {{IntentActor.ReplicatorSettings}}
                 log-info = off
                 # Silence for one interval and acceptable-pause, not more: Akka's default adds a margin that uneven heartbeats after a start stretch by seconds.

@@ -3,7 +3,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads what a backend says of the choice of a server: <c>balance</c>, <c>stick</c> and <c>stick-table</c>.</summary>
+/// <summary>Reads a backend's server selection keys: <c>balance</c>, <c>stick</c> and <c>stick-table</c>.</summary>
 internal static partial class BalanceReader
 {
     private static readonly Dictionary<string, BalanceAlgorithm> Algorithms = new()
@@ -17,10 +17,10 @@ internal static partial class BalanceReader
         ["uri"] = BalanceAlgorithm.Uri,
     };
 
-    // HAProxy's types; ours holds both families of addresses.
-    private static readonly Dictionary<string, bool> OfAddresses = new() { ["ip"] = true, ["string"] = false };
+    // HAProxy's table types. Here ip holds both IPv4 and IPv6 addresses.
+    private static readonly Dictionary<string, bool> IsAddressType = new() { ["ip"] = true, ["string"] = false };
 
-    /// <summary>The algorithm, and the header with <see cref="BalanceAlgorithm.Header"/>; else empty.</summary>
+    /// <summary>Reads the algorithm. The header name is empty unless the algorithm is <see cref="BalanceAlgorithm.Header"/>.</summary>
     public static (BalanceAlgorithm Algorithm, string Header) Algorithm(Section section)
     {
         if (section.Scalar("balance") is not { } word)
@@ -33,11 +33,11 @@ internal static partial class BalanceReader
         return default;
     }
 
-    /// <summary>Null: sessions are not bound by a table.</summary>
+    /// <summary>Returns null if the backend uses no stick table.</summary>
     public static StickSettings? Stick(Section section)
     {
         var table = section.Sub("stick-table");
-        var ofAddresses = table.Choice("type", OfAddresses);
+        var isAddressType = table.Choice("type", IsAddressType);
         var settings = new StickSettings(StickKey.Source, "", table.Integer("size", 8, 10_000_000), table.Duration("expire", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)))
         {
             Length = table.Integer("len", 1, 64),
@@ -47,7 +47,7 @@ internal static partial class BalanceReader
             return null;
         if (words.Text == "on src")
         {
-            if (!ofAddresses)
+            if (!isAddressType)
                 section.Reading.Fail(words, "needs stick-table type = ip");
             return settings;
         }
@@ -59,7 +59,7 @@ internal static partial class BalanceReader
             return null;
         }
 
-        if (ofAddresses)
+        if (isAddressType)
             section.Reading.Fail(words, "needs stick-table type = string");
         return settings with { On = call.Groups["what"].Value == "hdr" ? StickKey.Header : StickKey.Cookie, Name = call.Groups["name"].Value };
     }

@@ -6,20 +6,20 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads the <c>tls</c> block of a frontend and the files that it names.</summary>
+/// <summary>Reads a frontend's <c>tls</c> block and the files that it refers to.</summary>
 internal static class BindTlsReader
 {
-    private const int LongestProtocol = 255;    // RFC 7301 section 3.1: one byte of length
+    private const int MaxProtocolLength = 255;    // RFC 7301 section 3.1: one byte of length
 
     public static readonly IReadOnlyDictionary<string, TlsVersion> Versions = new Dictionary<string, TlsVersion> { ["1.2"] = TlsVersion.Tls12, ["1.3"] = TlsVersion.Tls13 };
 
-    /// <summary>Null: the frontend does without TLS.</summary>
-    /// <param name="http">Mode http.</param>
+    /// <summary>Returns null if the frontend does not use TLS.</summary>
+    /// <param name="http">True in mode http.</param>
     public static TlsBindSettings? Read(Section section, bool http)
     {
         var files = section.List("certificates").SelectMany(file => Expand(section.Reading, file)).ToArray();
-        // The default is what mode http speaks. What the servers of mode tcp speak is for the operator to say.
-        var protocols = !http && ReferenceConf.Gives(section.Find("alpn")) ? [] : Protocols(section);
+        // The default ALPN list is for mode http. In mode tcp, the operator must specify the servers' protocols.
+        var protocols = !http && ReferenceConf.IsDefault(section.Find("alpn")) ? [] : Protocols(section);
         var minimum = section.Choice("min-version", Versions);
         var auth = ClientAuthReader.ReadDefault(section);
         var settings = new TlsBindSettings([], protocols, minimum, auth.CaFile, auth.IsRequired)
@@ -46,20 +46,20 @@ internal static class BindTlsReader
         return certificates.Length < files.Length ? null : settings with { Certificates = certificates };
     }
 
-    /// <summary>The protocols of <c>alpn</c>, best first.</summary>
+    /// <summary>Reads <c>alpn</c>, in order of preference.</summary>
     public static ImmutableArray<string> Protocols(Section section)
     {
         var protocols = section.List("alpn");
-        foreach (var protocol in protocols.Where(protocol => protocol.Text.Length is 0 or > LongestProtocol || !Ascii.IsValid(protocol.Text)))
-            section.Reading.Fail(protocol, $"must be 1-{LongestProtocol} characters of ASCII");
+        foreach (var protocol in protocols.Where(protocol => protocol.Text.Length is 0 or > MaxProtocolLength || !Ascii.IsValid(protocol.Text)))
+            section.Reading.Fail(protocol, $"must be 1-{MaxProtocolLength} characters of ASCII");
         return [.. protocols.Select(protocol => protocol.Text)];
     }
 
-    /// <summary>Tells the content of a file from any other.</summary>
+    /// <summary>Hashes file content to detect changes.</summary>
     public static string Fingerprint(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    /// <summary>A folder stands for its *.pem files in name order, as with HAProxy's crt.</summary>
-    public static IEnumerable<ConfigScalar> Expand(ConfigReading reading, ConfigScalar file)
+    /// <summary>Expands a folder to its *.pem files in name order, like HAProxy's crt.</summary>
+    public static IEnumerable<ConfigScalar> Expand(ConfigReadContext reading, ConfigScalar file)
     {
         if (!Directory.Exists(file.Text))
             return [file];
@@ -69,24 +69,24 @@ internal static class BindTlsReader
         return inside.Select(name => file with { Text = name });
     }
 
-    /// <summary>A certificate with its chain, and its key in the same file or beside it; null after an error.</summary>
-    /// <param name="isPartOfConfiguration">Whether a renewed file is a change that a reload takes in.</param>
-    public static TlsCertificate? Certificate(ConfigReading reading, ConfigScalar file, bool isPartOfConfiguration = true)
+    /// <summary>Loads a certificate chain and its key, from the same file or from FILE.key. Returns null after an error.</summary>
+    /// <param name="isPartOfConfiguration">Whether a reload treats a renewed file as a configuration change.</param>
+    public static TlsCertificate? Certificate(ConfigReadContext reading, ConfigScalar file, bool isPartOfConfiguration = true)
     {
         if (PemFile.Certificates(reading, file) is not { } chain || PemFile.Text(reading, file) is not { } text)
             return null;
-        // HAProxy's ssl-load-extra-files: the key may stand beside the chain.
-        var beside = file.Text + ".key";
-        var key = text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) || !File.Exists(beside) ? file : file with { Text = beside };
+        // Like HAProxy's ssl-load-extra-files, the key may be in a file next to the chain.
+        var keyPath = file.Text + ".key";
+        var key = text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) || !File.Exists(keyPath) ? file : file with { Text = keyPath };
         if (PemFile.Text(reading, key) is not { } keyText)
             return null;
-        if (PemFile.KeyFault(keyText) is { } fault)
+        if (PemFile.ValidateKey(keyText) is { } error)
         {
-            reading.Fail(key, key == file ? $"{fault}, or {beside} must" : fault);
+            reading.Fail(key, key == file ? $"{error}, or {keyPath} must" : error);
             return null;
         }
 
-        if (!Fits(file.Text, key.Text))
+        if (!KeyMatchesCertificate(file.Text, key.Text))
         {
             reading.Fail(key, "its private key must be that of the first certificate");
             return null;
@@ -94,7 +94,7 @@ internal static class BindTlsReader
 
         var fingerprint = Fingerprint(text + keyText);
         if (isPartOfConfiguration)
-            reading.NoteContent(file.Path, fingerprint, file.Text);
+            reading.RecordFingerprint(file.Path, fingerprint, file.Text);
         return new TlsCertificate(file.Text, key.Text, Names(chain[0]), fingerprint)
         {
             NotAfter = chain[0].NotAfter.ToUniversalTime(),
@@ -102,7 +102,7 @@ internal static class BindTlsReader
         };
     }
 
-    private static bool Fits(string chainFile, string keyFile)
+    private static bool KeyMatchesCertificate(string chainFile, string keyFile)
     {
         try
         {
@@ -115,7 +115,7 @@ internal static class BindTlsReader
         }
     }
 
-    // RFC 9525: the names are those of the extension; the subject only counts where there is none.
+    // RFC 9525: use the subject alternative names, and the subject only if there are none.
     public static ImmutableArray<string> Names(X509Certificate2 certificate)
     {
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(e => e.EnumerateDnsNames()).ToArray();

@@ -4,27 +4,27 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads the headers that the log quotes: a list of <c>NAME</c> or <c>NAME LENGTH</c>.</summary>
+/// <summary>Reads the headers to capture in the access log: a list of <c>NAME</c> or <c>NAME LENGTH</c>.</summary>
 internal static class CaptureReader
 {
-    private const int MostHeaders = 8;
-    private const int LongestValue = 256;
-    private const int UsualLength = 64;
+    private const int MaxHeaders = 8;
+    private const int MaxValueLength = 256;
+    private const int DefaultLength = 64;
 
     public static ImmutableArray<HeaderCapture> Read(Section section, string key)
     {
         var texts = section.List(key);
-        if (texts.Length > MostHeaders)
-            section.Reading.Fail(texts[MostHeaders], $"must be {MostHeaders} headers at most");
+        if (texts.Length > MaxHeaders)
+            section.Reading.Fail(texts[MaxHeaders], $"must be {MaxHeaders} headers at most");
         var captures = ImmutableArray.CreateBuilder<HeaderCapture>();
-        foreach (var text in texts.Take(MostHeaders))
+        foreach (var text in texts.Take(MaxHeaders))
         {
             var words = text.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            var length = UsualLength;
-            var good = words.Length is 1 or 2 && HttpNames.IsToken(words[0])
+            var length = DefaultLength;
+            var isValid = words.Length is 1 or 2 && HttpNames.IsToken(words[0])
                 && (words.Length == 1 || int.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out length));
-            if (!good || length is < 1 or > LongestValue)
-                section.Reading.Fail(text, $"must be \"NAME\" or \"NAME LENGTH\" with the name of a header and 1-{LongestValue}");
+            if (!isValid || length is < 1 or > MaxValueLength)
+                section.Reading.Fail(text, $"must be \"NAME\" or \"NAME LENGTH\" with the name of a header and 1-{MaxValueLength}");
             else
                 captures.Add(new HeaderCapture(words[0], length));
         }

@@ -2,12 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Regular expressions that are matched against what strangers send.</summary>
+/// <summary>Regular expressions that are matched against untrusted input.</summary>
 internal static class CheckPatterns
 {
-    public const string Rule = "must be a regular expression without backreferences and lookarounds";
+    public const string SyntaxMessage = "must be a regular expression without backreferences and lookarounds";
 
-    /// <summary>Compiles one without backtracking, so that no input costs more than its length; null: it is none.</summary>
+    /// <summary>
+    /// Compiles a non-backtracking expression, so that matching takes linear time. Returns null if the pattern is invalid.
+    /// </summary>
     public static Regex? Parse(string text)
     {
         try

@@ -5,9 +5,9 @@ namespace HaActors.Host.Config;
 /// <summary>Reads a <c>check</c> block.</summary>
 internal static class CheckReader
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MinDuration = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromHours(1);
 
     private static readonly Dictionary<string, ObserveLayer> Layers = new()
     {
@@ -24,12 +24,12 @@ internal static class CheckReader
         ["v2"] = (ProxyHeader.Version2, true),
     };
 
-    private static readonly Dictionary<string, SuspicionEffect> Effects = new()
+    private static readonly Dictionary<string, TrafficErrorAction> Effects = new()
     {
-        ["fastinter"] = SuspicionEffect.FastInter,
-        ["fail-check"] = SuspicionEffect.FailCheck,
-        ["sudden-death"] = SuspicionEffect.SuddenDeath,
-        ["mark-down"] = SuspicionEffect.MarkDown,
+        ["fastinter"] = TrafficErrorAction.FastInter,
+        ["fail-check"] = TrafficErrorAction.FailCheck,
+        ["sudden-death"] = TrafficErrorAction.SuddenDeath,
+        ["mark-down"] = TrafficErrorAction.MarkDown,
     };
 
     private static readonly Dictionary<string, CheckStatus> Statuses = new()
@@ -39,25 +39,25 @@ internal static class CheckReader
         ["always-success"] = CheckStatus.AlwaysSuccess,
     };
 
-    /// <param name="areDefaults">Defaults are for checks of any type, so that they may hold keys of any.</param>
+    /// <param name="areDefaults">True for a block of defaults, which may hold the keys of any check type.</param>
     public static CheckSettings Read(Section section, bool areDefaults = false)
     {
         var probe = ProbeReader.Read(section, areDefaults);
-        var inter = section.Duration("inter", Shortest, Longest);
+        var inter = section.Duration("inter", MinDuration, MaxDuration);
         return new CheckSettings(
             probe,
             inter,
             OrInter(section, "fastinter", inter),
             OrInter(section, "downinter", inter),
-            section.Duration("timeout", Shortest, Longest),
+            section.Duration("timeout", MinDuration, MaxDuration),
             section.Integer("rise", 1, 100),
             section.Integer("fall", 1, 100))
         {
             Host = CheckHost(section),
             Port = section.Integer("port", 0, 65535),
             SendProxy = section.Choice("send-proxy", ProxyHeaders).Header,
-            OutlastsInter = section.Flag("outlast-inter"),
-            StartDelay = section.Duration("start-delay", TimeSpan.Zero, Longest),
+            MayExceedInter = section.Flag("outlast-inter"),
+            StartDelay = section.Duration("start-delay", TimeSpan.Zero, MaxDuration),
             Runs = section.Integer("runs", 0, 65535),
             Status = section.Choice("status", Statuses),
             SpreadPercent = section.Integer("spread-checks", 0, 50),
@@ -77,10 +77,10 @@ internal static class CheckReader
         return text.Text;
     }
 
-    /// <summary>The word <c>inter</c> stands for the value of that key, which is also HAProxy's default for both.</summary>
+    /// <summary>The value <c>inter</c> selects that key's interval, which is also HAProxy's default for fastinter and downinter.</summary>
     private static TimeSpan OrInter(Section section, string key, TimeSpan inter) => section.Scalar(key) switch
     {
         null or { Text: "inter" } => inter,
-        var scalar => section.Duration(scalar, Shortest, Longest, ", or the word inter"),
+        var scalar => section.Duration(scalar, MinDuration, MaxDuration, ", or the word inter"),
     };
 }

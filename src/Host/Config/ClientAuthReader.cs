@@ -10,7 +10,7 @@ internal static class ClientAuthReader
     private const long MaxCrlFileSize = 64 * 1024 * 1024;
     private const string MissingCaRule = "must be given here or in tls, unless client-verify = none";
 
-    // HAProxy's words for `verify` of a bind.
+    // HAProxy's values for `verify` on a bind line.
     private static readonly Dictionary<string, Verify> Modes = new()
     {
         ["required"] = Verify.Required,
@@ -57,7 +57,7 @@ internal static class ClientAuthReader
         return entries.ToImmutable();
     }
 
-    /// <summary>A file of revocation lists, whose content is part of the configuration; null if the key is empty.</summary>
+    /// <summary>Validates a CRL file and records its content as part of the configuration. Returns null if the key is empty.</summary>
     public static string? CrlFile(Section section, string key)
     {
         if (section.Scalar(key) is not { Text.Length: > 0 } file)
@@ -67,7 +67,7 @@ internal static class ClientAuthReader
         else if (TlsValidation.CheckRevocationLists(file.Text) is { } reason)
             section.Reading.Fail(file, $"must hold revocation lists in PEM or DER form: {reason}");
         else
-            section.Reading.NoteFile(file.Path, file.Text);
+            section.Reading.RecordFile(file.Path, file.Text);
         return file.Text;
     }
 
@@ -86,7 +86,7 @@ internal static class ClientAuthReader
     {
         var ca = section.Scalar("client-ca") is { Text.Length: > 0 } file ? file : null;
         if (ca is not null && PemFile.Certificates(section.Reading, ca) is not null)
-            section.Reading.NoteContent(ca.Path, BindTlsReader.Fingerprint(PemFile.Text(section.Reading, ca) ?? ""), ca.Text);
+            section.Reading.RecordFingerprint(ca.Path, BindTlsReader.Fingerprint(PemFile.Text(section.Reading, ca) ?? ""), ca.Text);
         return (ca?.Text, CrlFile(section, "client-crl"));
     }
 

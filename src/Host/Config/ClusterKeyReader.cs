@@ -2,12 +2,14 @@ using HaActors.Host.Peers;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads <c>ha.cluster.key</c>, and the key that lies beside the configuration file without being named there.</summary>
+/// <summary>Reads <c>ha.cluster.key</c>. If it is empty, uses cluster.key next to the configuration file, if present.</summary>
 internal static class ClusterKeyReader
 {
-    private const string Beside = "cluster.key";
+    private const string DefaultFileName = "cluster.key";
 
-    /// <param name="hasTls">Whether the nodes have certificates of an authority: these count, unless the file names a key too.</param>
+    /// <param name="hasTls">
+    /// Whether the nodes have CA-issued certificates. The default key file is then ignored, and an explicit key is an error.
+    /// </param>
     public static ClusterKey? Read(Section section, bool hasTls)
     {
         var reading = section.Reading;
@@ -18,7 +20,7 @@ internal static class ClusterKeyReader
             return null;
         }
 
-        var file = written is { Text.Length: > 0 } ? written.Text : Path.Combine(reading.Folder, Beside);
+        var file = written is { Text.Length: > 0 } ? written.Text : Path.Combine(reading.Folder, DefaultFileName);
         if (written is null || (written.Text.Length == 0 && (hasTls || reading.Folder.Length == 0 || !File.Exists(file))))
             return null;
         if (PemFile.Text(reading, written with { Text = file }) is not { } text)

@@ -10,7 +10,7 @@ internal static class ClusterReader
             section.Reading.Fail(name, Names.ClusterRule);
         var port = section.Integer("port", 1, 65535);
         var seeds = section.List("seeds");
-        // A node answers to its address only, so a name would never be reached.
+        // A node accepts only messages addressed to its IP address, so a host name would never work.
         foreach (var seed in seeds.Where(s => !Endpoints.TryAddressPort(s.Text, out _)))
             section.Reading.Fail(seed, "must be \"ADDRESS:PORT\", in quotes: the IPv4 address and cluster port of a node");
         var tls = ClusterTlsReader.Read(section.Sub("tls"));

@@ -1,9 +1,9 @@
 namespace HaActors.Host.Config;
 
-/// <summary>Reads <c>ha.cluster.tls</c> and judges the files that it names as a peer would.</summary>
+/// <summary>Reads <c>ha.cluster.tls</c> and validates its files as a peer would.</summary>
 internal static class ClusterTlsReader
 {
-    /// <summary>Null: the nodes talk without TLS.</summary>
+    /// <summary>Returns null if the block is not configured.</summary>
     public static ClusterTls? Read(Section section)
     {
         var files = new[] { "certificate", "key", "ca" }.Select(section.Scalar).ToArray();
@@ -26,16 +26,16 @@ internal static class ClusterTlsReader
         return tls;
     }
 
-    private static void Check(ConfigReading reading, ClusterTls tls, ConfigScalar certificate, ConfigScalar key, ConfigScalar ca)
+    private static void Check(ConfigReadContext reading, ClusterTls tls, ConfigScalar certificate, ConfigScalar key, ConfigScalar ca)
     {
-        var authorities = PemFile.Certificates(reading, ca);
+        var caCertificates = PemFile.Certificates(reading, ca);
         var chain = PemFile.Certificates(reading, certificate);
         var keyText = PemFile.Text(reading, key);
-        if (keyText is not null && PemFile.KeyFault(keyText) is { } fault)
-            reading.Fail(key, fault);
-        else if (keyText is not null && chain is not null && !tls.KeyFits())
+        if (keyText is not null && PemFile.ValidateKey(keyText) is { } keyError)
+            reading.Fail(key, keyError);
+        else if (keyText is not null && chain is not null && !tls.KeyMatchesCertificate())
             reading.Fail(key, $"must be the private key of the first certificate in {certificate.Text}");
-        if (chain is not null && authorities is not null && ClusterTls.FaultOf(chain[0], authorities, ca.Text) is { } distrust)
-            reading.Fail(certificate, distrust);
+        if (chain is not null && caCertificates is not null && ClusterTls.Validate(chain[0], caCertificates, ca.Text) is { } trustError)
+            reading.Fail(certificate, trustError);
     }
 }

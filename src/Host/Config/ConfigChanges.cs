@@ -3,11 +3,11 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>What differs between two configurations, by path.</summary>
-/// <param name="Paths">Of values that were added, removed or changed, in order; items of a list count as the list.</param>
+/// <summary>The differences between two configurations.</summary>
+/// <param name="Paths">Sorted paths of added, removed or changed values. A changed list item is reported as its list.</param>
 internal sealed record ConfigChanges(ImmutableArray<string> Paths)
 {
-    // What a running node is built upon: its identity, its cluster, its listeners for operators.
+    // A running node cannot change its identity, its cluster or its management listeners.
     private static readonly string[] FixedAtStart =
     [
         "ha.node.name", "ha.node.interface", "ha.node.address", "ha.node.bufsize", "ha.node.http2-memory-mb", "ha.cluster", "ha.admin", "ha.log",
@@ -16,38 +16,38 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
 
     private const string Backends = "ha.backends.";
 
-    public bool None => Paths.IsEmpty;
+    public bool IsEmpty => Paths.IsEmpty;
 
-    /// <summary>Those that only a restart can put in force.</summary>
+    /// <summary>The changed paths that require a restart.</summary>
     public IEnumerable<string> NeedRestart => Paths.Where(path => FixedAtStart.Any(start => IsAtOrBelow(path, start)));
 
-    /// <summary>The backends that all changes are in; null: there are others.</summary>
+    /// <summary>The changed backends, or null if anything outside the backends changed.</summary>
     public ImmutableHashSet<string>? BackendsOnly =>
         Paths.All(path => path.StartsWith(Backends, StringComparison.Ordinal)) ? [.. Paths.Select(path => path[Backends.Length..].Split('.')[0])] : null;
 
     public static ConfigChanges Between(IEnumerable<WrittenValue> before, IEnumerable<WrittenValue> after)
     {
-        var (old, fresh) = (Values(before), Values(after));
+        var (old, updated) = (Values(before), Values(after));
         return new ConfigChanges(
         [
-            .. old.Keys.Union(fresh.Keys)
-                .Where(path => old.GetValueOrDefault(path) != fresh.GetValueOrDefault(path))
+            .. old.Keys.Union(updated.Keys)
+                .Where(path => old.GetValueOrDefault(path) != updated.GetValueOrDefault(path))
                 .Select(path => path.Split('[')[0])
                 .Distinct()
                 .Order(StringComparer.Ordinal),
         ]);
     }
 
-    /// <summary>These, and the blocks whose entries stand in another order where that has a meaning.</summary>
-    public ConfigChanges WithOrders(ServiceSettings before, ServiceSettings after)
+    /// <summary>Adds the order-sensitive blocks whose entries were reordered.</summary>
+    public ConfigChanges WithReorderedBlocks(ServiceSettings before, ServiceSettings after)
     {
-        var reordered = Orders(before).Join(Orders(after), old => old.Path, fresh => fresh.Path, (old, fresh) => (old.Path, Old: old.Names, Fresh: fresh.Names))
+        var reordered = OrderedBlocks(before).Join(OrderedBlocks(after), old => old.Path, updated => updated.Path, (old, updated) => (old.Path, Old: old.Names, Fresh: updated.Names))
             .Where(block => !block.Old.SequenceEqual(block.Fresh) && !block.Old.Intersect(block.Fresh).SequenceEqual(block.Fresh.Intersect(block.Old)));
         return new ConfigChanges([.. Paths.Union(reordered.Select(block => block.Path)).Order(StringComparer.Ordinal)]);
     }
 
-    /// <summary>The blocks in which the order of the entries has a meaning.</summary>
-    public static IEnumerable<(string Path, IEnumerable<string> Names)> Orders(ServiceSettings settings) =>
+    /// <summary>The blocks in which the order of entries matters.</summary>
+    public static IEnumerable<(string Path, IEnumerable<string> Names)> OrderedBlocks(ServiceSettings settings) =>
         settings.Backends.Select(backend => ($"{Backends}{backend.Name}.servers", backend.Servers.Select(server => server.Name)))
             .Concat(settings.Frontends.Select(frontend => ($"ha.frontends.{frontend.Name}.limits", frontend.Limits.Select(limit => limit.Name))));
 

@@ -1,9 +1,9 @@
 namespace HaActors.Host.Config;
 
-/// <summary>One thing that is wrong with a configuration, complete enough to be put right without looking anywhere else.</summary>
-/// <param name="Path">Path of the key, such as <c>ha.vips.web.id</c>; empty: the text as a whole.</param>
-/// <param name="Value">The value as written; null: the key is missing, or the rule is not about one value.</param>
-/// <param name="Rule">What holds for good values, and what to do where that is not plain.</param>
+/// <summary>A configuration error, with all information needed to fix it.</summary>
+/// <param name="Path">Path of the key, such as <c>ha.vips.web.id</c>. Empty for the file as a whole.</param>
+/// <param name="Value">The value as written. Null if the key is missing or the error is not about one value.</param>
+/// <param name="Rule">The requirement for valid values, and how to fix the error if that is not obvious.</param>
 /// <param name="Source">File and line, as in <c>node.conf:12</c>.</param>
 public sealed record ConfigError(string Path, string? Value, string Rule, string Source)
 {

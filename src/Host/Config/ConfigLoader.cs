@@ -4,20 +4,22 @@ using System.Text;
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// Reads a configuration file and what it includes. A relative include is looked for beside the file that includes it; a
-/// missing file or a cycle is an error. Later statements override earlier ones, as the HOCON specification has it: the
-/// parser that we use lets included files win everywhere, which would make a shared file override a node's own.
+/// Loads a configuration file and expands its includes. Relative includes are resolved against the including file; a missing file or a
+/// cycle is an error. Later statements override earlier ones, as the HOCON specification requires. The parser alone would let included
+/// files always win, so a shared file would override a node's own settings.
 /// </summary>
 internal sealed class ConfigLoader
 {
-    /// <summary>Characters of a configuration with all that it includes; far beyond any real one. What is longer was named by mistake.</summary>
+    /// <summary>
+    /// Maximum length of a configuration with all includes, far beyond any real one. A longer file was specified by mistake.
+    /// </summary>
     internal const int MaxLength = 4 * 1024 * 1024;
 
     private readonly StringBuilder _text = new();
     private readonly ImmutableArray<string>.Builder _lines = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<ConfigError>.Builder _errors = ImmutableArray.CreateBuilder<ConfigError>();
-    private readonly List<string> _open = [];
-    private int _read;
+    private readonly List<string> _includeStack = [];
+    private int _bytesRead;
 
     public static ConfigText Load(string file)
     {
@@ -35,9 +37,9 @@ internal sealed class ConfigLoader
         }
 
         var full = Path.GetFullPath(file);
-        if (_open.Contains(full))
+        if (_includeStack.Contains(full))
         {
-            Fail($"include \"{file}\" goes in a circle: {string.Join(" -> ", _open.Append(full).Select(Path.GetFileName))}", source);
+            Fail($"include \"{file}\" goes in a circle: {string.Join(" -> ", _includeStack.Append(full).Select(Path.GetFileName))}", source);
             return;
         }
 
@@ -54,18 +56,18 @@ internal sealed class ConfigLoader
                 _ when Directory.Exists(full) => "it is a directory",
                 _ => e.Message,
             };
-            Fail(_open.Count == 0 ? $"cannot read the configuration: {reason}" : $"cannot include {full}: {reason}", source);
+            Fail(_includeStack.Count == 0 ? $"cannot read the configuration: {reason}" : $"cannot include {full}: {reason}", source);
             return;
         }
 
-        _open.Add(full);
+        _includeStack.Add(full);
         Expand(file, full, content);
-        _open.RemoveAt(_open.Count - 1);
+        _includeStack.RemoveAt(_includeStack.Count - 1);
     }
 
     /// <summary>
-    /// Reads no further than allowed: a device has no end, and files that include each other twice grow without limit. Letters of other encodings than
-    /// Unicode's are marked, as comments may have some.
+    /// Stops at the length limit, because a device file may be endless and repeated includes can grow without bound. Non-Unicode characters
+    /// become replacement characters instead of errors, because comments may contain them.
     /// </summary>
     private string Read(string full)
     {
@@ -75,8 +77,8 @@ internal sealed class ConfigLoader
         while (file.Read(buffer) is > 0 and var count)
         {
             content.Write(buffer, 0, count);
-            _read += count;
-            if (_read > MaxLength)
+            _bytesRead += count;
+            if (_bytesRead > MaxLength)
                 throw new IOException($"the configuration with all its includes is longer than {MaxLength} characters");
         }
 
@@ -99,7 +101,7 @@ internal sealed class ConfigLoader
                 Append(Path.Combine(Path.GetDirectoryName(full)!, include.Include.Target), source);
             else
                 Fail("only files can be included", source);
-            if (_read > MaxLength)
+            if (_bytesRead > MaxLength)
                 return;
         }
 
@@ -108,7 +110,7 @@ internal sealed class ConfigLoader
 
     private void AppendText(string file, string content, int start, int end)
     {
-        var (shown, line) = (Shown(file), LineAt(content, start));
+        var (shown, line) = (DisplayPath(file), LineAt(content, start));
         foreach (var part in content[start..end].Split('\n'))
         {
             _text.Append(part).Append('\n');
@@ -116,10 +118,10 @@ internal sealed class ConfigLoader
         }
     }
 
-    private void Fail(string rule, string source) => _errors.Add(new ConfigError("", null, rule, source));
+    private void Fail(string message, string source) => _errors.Add(new ConfigError("", null, message, source));
 
-    /// <summary>Files that were named in full by an include beside them are shown relative to the working directory when that is shorter.</summary>
-    private static string Shown(string file)
+    /// <summary>Returns the path relative to the working directory if that is shorter.</summary>
+    private static string DisplayPath(string file)
     {
         var relative = Path.GetRelativePath(Environment.CurrentDirectory, Path.GetFullPath(file));
         return relative.Length < file.Length ? relative : file;

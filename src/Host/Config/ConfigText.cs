@@ -12,7 +12,7 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
     /// <summary>File and line number of each line of <see cref="Text"/>.</summary>
     public ImmutableArray<string> Lines => lines;
 
-    /// <summary>Includes that could not be expanded. Nobody may act on the text when there are any.</summary>
+    /// <summary>Includes that could not be expanded. If there are any, the text must not be used.</summary>
     public ImmutableArray<ConfigError> Errors => errors;
 
     /// <inheritdoc cref="HoconScanner.NestsTooDeep"/>

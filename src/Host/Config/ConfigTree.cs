@@ -3,7 +3,7 @@ using Hocon;
 
 namespace HaActors.Host.Config;
 
-/// <summary>A parsed value; immutable. This file is the only one that names the HOCON parser.</summary>
+/// <summary>An immutable parsed value. Only this file references the HOCON parser.</summary>
 /// <param name="Path">Path in the configuration.</param>
 /// <param name="Source">File and line.</param>
 internal abstract record ConfigValue(string Path, string Source);
@@ -28,10 +28,10 @@ internal sealed record ConfigObject(string Path, string Source, ImmutableArray<K
     }
 }
 
-/// <summary>Makes the tree from a text, with environment variables filled in.</summary>
+/// <summary>Builds the value tree from a text and substitutes environment variables.</summary>
 internal static class ConfigTree
 {
-    /// <summary>Parses; errors of syntax and unknown environment variables go to <paramref name="errors"/>, and the result is null.</summary>
+    /// <summary>Returns null after adding syntax errors and unknown environment variables to <paramref name="errors"/>.</summary>
     public static ConfigObject? Parse(ConfigText text, ICollection<ConfigError> errors)
     {
         if (text.NestsTooDeep)
@@ -72,18 +72,18 @@ internal static class ConfigTree
     {
         var source = text.Lines.Length == 0 ? "" : text.Lines[Math.Clamp(line, 1, text.Lines.Length) - 1];
         var written = text.Text.Split('\n').ElementAtOrDefault(Math.Max(line, 1) - 1) ?? "";
-        var cause = LikelyCause.OfLine(written) is { Length: > 0 } likely ? likely : LostBrace.Find(text);
+        var cause = TypoHints.ForLine(written) is { Length: > 0 } likely ? likely : MissingBraceHint.Find(text);
         return new ConfigError("", null, $"not HOCON: {message.ReplaceLineEndings(" ")}{cause}", source);
     }
 
-    /// <summary>Where a key was written last, and the same of the keys below it.</summary>
+    /// <summary>The file and line where a key was last set, with the same for its child keys.</summary>
     private sealed class Origin
     {
-        private Dictionary<string, Origin>? _below;
+        private Dictionary<string, Origin>? _children;
 
         public string? Source { get; private set; }
 
-        /// <summary>Of the root.</summary>
+        /// <summary>Builds the tree and returns its root.</summary>
         public static Origin Of(ConfigText text)
         {
             var root = new Origin();
@@ -92,7 +92,7 @@ internal static class ConfigTree
                 var origin = root;
                 foreach (var key in statement.Path)
                 {
-                    origin = origin.Below(key) ?? ((origin._below ??= [])[key] = new Origin());
+                    origin = origin.Child(key) ?? ((origin._children ??= [])[key] = new Origin());
                     origin.Source = text.Lines[line];
                 }
             }
@@ -100,10 +100,10 @@ internal static class ConfigTree
             return root;
         }
 
-        public Origin? Below(string key) => _below?.GetValueOrDefault(key);
+        public Origin? Child(string key) => _children?.GetValueOrDefault(key);
     }
 
-    /// <param name="start">The source of what has none of its own.</param>
+    /// <param name="start">The source reported for values without a known origin.</param>
     private sealed class Builder(string start, ICollection<ConfigError> errors)
     {
         public ConfigValue Build(HoconValue value, string path, Origin? origin)
@@ -115,19 +115,19 @@ internal static class ConfigTree
                 [
                     .. value.GetObject()
                         .Where(f => !IsNull(f.Value.Value))
-                        .Select(f => KeyValuePair.Create(f.Key, Build(f.Value.Value, Join(path, f.Key), origin?.Below(f.Key)))),
+                        .Select(f => KeyValuePair.Create(f.Key, Build(f.Value.Value, Join(path, f.Key), origin?.Child(f.Key)))),
                 ]),
                 HoconType.Array => new ConfigList(path, source,
                     [.. value.GetArray().Select((item, i) => Build(item, $"{path}[{i}]", origin))]),
                 HoconType.Empty => new ConfigScalar(path, source, ""),
-                _ => new ConfigScalar(path, source, Readable(value.GetString() ?? "", path, source)),
+                _ => new ConfigScalar(path, source, ValidateEncoding(value.GetString() ?? "", path, source)),
             };
         }
 
-        /// <summary>Letters of another encoding would mean something else to whoever gets them.</summary>
-        private string Readable(string text, string path, string source)
+        /// <summary>Rejects characters that are not UTF-8, because their recipient would misinterpret them.</summary>
+        private string ValidateEncoding(string text, string path, string source)
         {
-            if (text.Contains(LikelyCause.Unreadable))
+            if (text.Contains(TypoHints.Unreadable))
                 errors.Add(new ConfigError(path, null, "has letters that are not UTF-8: save the file as UTF-8", source));
             return text;
         }

@@ -4,11 +4,11 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads the keys of a <c>check</c> block that say what a DNS server is asked and which answer is good.</summary>
+/// <summary>Reads the DNS query and the expected response from a <c>check</c> block.</summary>
 internal static partial class DnsCheckReader
 {
     // RFC 1035 section 2.3.4, less the length bytes at both ends.
-    private const int LongestName = 253;
+    private const int MaxNameLength = 253;
 
     private static readonly Dictionary<string, DnsType> Types = Enum.GetValues<DnsType>().ToDictionary(type => type.ToString());
 
@@ -19,7 +19,7 @@ internal static partial class DnsCheckReader
     public static DnsProbeSettings Read(Section section)
     {
         var query = section.Matching("query", Name(), "must be a domain name: labels of 1-63 characters, 253 in all; \".\" is the root").TrimEnd('.');
-        if (query.Length > LongestName && section.Scalar("query") is { } scalar)
+        if (query.Length > MaxNameLength && section.Scalar("query") is { } scalar)
             section.Reading.Fail(scalar, "must have at most 253 characters");
         var type = section.Choice("query-type", Types);
         var rcodes = section.List("expect-rcode");

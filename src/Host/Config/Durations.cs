@@ -3,8 +3,8 @@ using System.Globalization;
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// Durations as HOCON writes them, but always with a unit: a bare number would be milliseconds, which HAProxy users expect
-/// and keepalived users, who think in seconds, do not.
+/// HOCON durations with a mandatory unit. A bare number would mean milliseconds, which HAProxy users expect, but keepalived users expect
+/// seconds.
 /// </summary>
 internal static class Durations
 {

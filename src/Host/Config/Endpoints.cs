@@ -6,7 +6,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Strict forms of addresses; <see cref="IPAddress.Parse(string)"/> also takes 10.1 and 0x0a000001.</summary>
+/// <summary>Strict address parsing. <see cref="IPAddress.Parse(string)"/> also accepts 10.1 and 0x0a000001.</summary>
 internal static class Endpoints
 {
     public static bool TryAddress(string text, out IPAddress address)
@@ -22,7 +22,7 @@ internal static class Endpoints
     /// <summary>Whether the text is meant to be IPv6.</summary>
     public static bool IsV6(string text) => text.Count(c => c == ':') > 1;
 
-    /// <summary>An IPv6 address as RFC 4291 section 2.2 writes it, without a zone.</summary>
+    /// <summary>Parses an IPv6 address without a zone (RFC 4291 section 2.2).</summary>
     public static bool TryAddressV6(string text, out IPAddress address)
     {
         address = IPAddress.None;
@@ -55,16 +55,19 @@ internal static class Endpoints
         return true;
     }
 
-    /// <summary>As <see cref="TryBind"/> or <see cref="TryV6"/>, also with <c>FIRST-LAST</c> for the port; empty: it is none of that.</summary>
+    /// <summary>
+    /// Like <see cref="TryBind"/> or <see cref="TryV6"/>, but also accepts a port range <c>FIRST-LAST</c>. Returns empty if the text is
+    /// invalid.
+    /// </summary>
     public static ImmutableArray<IPEndPoint> BindsOf(string text)
     {
-        const int mostPorts = 1000;
+        const int maxPorts = 1000;
         var dash = text.LastIndexOf('-');
         if (!TryBind(dash < 0 ? text : text[..dash], out var first) && !TryV6(dash < 0 ? text : text[..dash], out first))
             return [];
         if (dash < 0)
             return [first];
-        return TryNumber(text[(dash + 1)..], first.Port, Math.Min(first.Port + mostPorts - 1, 65535), out var last)
+        return TryNumber(text[(dash + 1)..], first.Port, Math.Min(first.Port + maxPorts - 1, 65535), out var last)
             ? [.. Enumerable.Range(first.Port, last - first.Port + 1).Select(port => new IPEndPoint(first.Address, port))]
             : [];
     }
@@ -84,9 +87,9 @@ internal static class Endpoints
     /// <summary><c>HOST:PORT</c> with an address or name that can be connected to; a name is not looked up.</summary>
     public static bool TryHostPort(string text, out HostPort hostPort)
     {
-        var good = TrySplit(text, out var host, out var port) && (IsUnicast(host) || Names.IsHostName(host));
-        hostPort = good ? new HostPort(host, port) : default;
-        return good;
+        var isValid = TrySplit(text, out var host, out var port) && (IsUnicast(host) || Names.IsHostName(host));
+        hostPort = isValid ? new HostPort(host, port) : default;
+        return isValid;
     }
 
     /// <summary><c>ADDRESS:PORT</c> with an address that can be connected to.</summary>

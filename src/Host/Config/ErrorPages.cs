@@ -4,14 +4,16 @@ using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads <c>error-files</c>: whole replies as HAProxy's <c>errorfile</c> has them, or pages that get a head from us.</summary>
+/// <summary>
+/// Reads <c>error-files</c>: complete responses as in HAProxy's <c>errorfile</c>, or bodies for which the proxy generates the headers.
+/// </summary>
 internal static class ErrorPages
 {
-    // They go out of one buffer of 16 kB, head included.
-    private const int LargestFile = 15_000;
+    // A response, including its headers, must fit in one 16 kB buffer.
+    private const int MaxFileSize = 15_000;
 
-    /// <summary>Statuses that the proxy answers with.</summary>
-    public static ImmutableArray<int> Statuses { get; } = [.. ErrorReplies.Statuses];
+    /// <summary>The statuses that the proxy can generate.</summary>
+    public static ImmutableArray<int> Statuses { get; } = [.. ErrorResponses.Statuses];
 
     public static ImmutableDictionary<int, ImmutableArray<byte>> Read(Section section)
     {
@@ -33,17 +35,17 @@ internal static class ErrorPages
     {
         try
         {
-            var bytes = new byte[LargestFile + 1];
+            var bytes = new byte[MaxFileSize + 1];
             using var stream = File.OpenRead(file.Text);
             var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            if (length > LargestFile)
+            if (length > MaxFileSize)
             {
-                section.Reading.Fail(file, $"must have {LargestFile} bytes at most");
+                section.Reading.Fail(file, $"must have {MaxFileSize} bytes at most");
                 return null;
             }
 
-            section.Reading.NoteFile(file.Path, file.Text);
-            if (ErrorReplies.TryFromFile(status, bytes.AsSpan(0, length)) is { } page)
+            section.Reading.RecordFile(file.Path, file.Text);
+            if (ErrorResponses.TryFromFile(status, bytes.AsSpan(0, length)) is { } page)
                 return [.. page];
             section.Reading.Fail(file, "begins with HTTP/ and must then be one whole reply: a status line, fields, an empty line, and what Content-Length says");
         }

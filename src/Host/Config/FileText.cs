@@ -5,15 +5,15 @@ using System.Text.Unicode;
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// Turns the bytes of a file into text as editors save it: UTF-8 with or without a byte-order mark, UTF-16 and UTF-32 with one, UTF-16 without one
-/// where its zero bytes give it away. Bytes that are none of these are one letter each, as of old Windows and Linux.
+/// Decodes a text file: UTF-8 with or without a byte-order mark, UTF-16 and UTF-32 with one, and UTF-16 without one if its zero bytes
+/// identify it. Other bytes are decoded as one character each, as on older Windows and Linux systems.
 /// </summary>
 internal static class FileText
 {
-    // Windows-1252 is Latin-1 with quotes, dashes and the like where that has control characters.
-    private static readonly Encoding OneByte = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
+    // Windows-1252 is Latin-1 with quotes, dashes and similar characters in place of control characters.
+    private static readonly Encoding Windows1252 = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
 
-    /// <param name="isUtf">False: letters beyond ASCII are a guess, as nothing in the file says which ones they are.</param>
+    /// <param name="isUtf">False if the encoding of non-ASCII characters is a guess.</param>
     public static string Decode(ReadOnlySpan<byte> bytes, out bool isUtf)
     {
         isUtf = true;
@@ -23,30 +23,30 @@ internal static class FileText
                 return encoding.GetString(bytes[encoding.Preamble.Length..]);
         }
 
-        if (Utf16(bytes) is { } wide)
+        if (DetectUtf16(bytes) is { } wide)
             return wide.GetString(bytes);
         isUtf = Utf8.IsValid(bytes);
-        return isUtf ? Encoding.UTF8.GetString(bytes) : Mixed(bytes);
+        return isUtf ? Encoding.UTF8.GetString(bytes) : DecodeMixed(bytes);
     }
 
-    /// <summary>Also of a file that two editors saved: what is UTF-8 stays that.</summary>
-    private static string Mixed(ReadOnlySpan<byte> bytes)
+    /// <summary>Keeps valid UTF-8 sequences, because two editors may have saved the file in different encodings.</summary>
+    private static string DecodeMixed(ReadOnlySpan<byte> bytes)
     {
         var text = new StringBuilder(bytes.Length);
         while (!bytes.IsEmpty)
         {
-            if (Rune.DecodeFromUtf8(bytes, out var letter, out var length) == OperationStatus.Done)
-                text.Append(letter.ToString());
+            if (Rune.DecodeFromUtf8(bytes, out var rune, out var length) == OperationStatus.Done)
+                text.Append(rune.ToString());
             else
-                text.Append(OneByte.GetString(bytes[..length]));
+                text.Append(Windows1252.GetString(bytes[..length]));
             bytes = bytes[length..];
         }
 
         return text.ToString();
     }
 
-    /// <summary>Text of configurations is mostly ASCII, every second byte of which is zero there.</summary>
-    private static Encoding? Utf16(ReadOnlySpan<byte> bytes)
+    /// <summary>Configuration text is mostly ASCII, so every second byte is zero in UTF-16.</summary>
+    private static Encoding? DetectUtf16(ReadOnlySpan<byte> bytes)
     {
         var sample = bytes[..Math.Min(bytes.Length, 1024)];
         int even = 0, odd = 0;

@@ -4,25 +4,25 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>What came of reading a configuration.</summary>
+/// <summary>The result of reading a configuration.</summary>
 /// <param name="Settings">Null if and only if there are errors.</param>
-/// <param name="Keys">Paths of all keys that were asked for.</param>
-/// <param name="Written">What the file and its includes say, a row a value.</param>
+/// <param name="Keys">Paths of all keys that were read.</param>
+/// <param name="Written">The values set in the file and its includes, one row per value.</param>
 public sealed record ConfigResult(
     HostSettings? Settings, ImmutableArray<ConfigError> Errors, IEnumerable<string> Keys, ImmutableArray<WrittenValue> Written);
 
-/// <summary>Turns a configuration file into settings, or into everything that is wrong with it.</summary>
+/// <summary>Converts a configuration file to settings, or to a list of all its errors.</summary>
 public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 {
     /// <summary>Reads a file with everything that it includes.</summary>
     /// <param name="revision">Counts configurations since the process started, from 1.</param>
     public ConfigResult ReadFile(string file, int revision) => Read(ConfigLoader.Load(file), revision, file);
 
-    /// <summary>Reads a text that includes nothing.</summary>
+    /// <summary>Reads a text without includes.</summary>
     internal ConfigResult ReadText(string text) =>
         ReadText(new ConfigText(text, [.. Enumerable.Range(1, text.Split('\n').Length).Select(line => $"line {line}")], []), revision: 1);
 
-    /// <summary>Reads a text whose lines say themselves where they come from.</summary>
+    /// <summary>Reads a text that carries the origin of each line.</summary>
     internal ConfigResult ReadText(ConfigText text, int revision) => Read(text, revision);
 
     private ConfigResult Read(ConfigText text, int revision, string file = "")
@@ -35,7 +35,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     private ConfigResult Read(ConfigObject root, IEnumerable<ConfigError> repeated, int revision, string folder)
     {
-        var reading = new ConfigReading { Folder = folder };
+        var reading = new ConfigReadContext { Folder = folder };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
         var top = new Section(reading, root, ReferenceConf.Tree);
@@ -51,7 +51,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var (node, shutdownTimeout) = NodeReader.Read(
             nodeSection, hostName, interfaces, vips.SelectMany(v => v.Addresses).Select(a => a.Address).ToHashSet());
         var services = new ServiceSettings(
-            revision, node, vips, TrafficReader.ReadFrontends(ha), TrackChains.Follow(TrafficReader.ReadBackends(ha)))
+            revision, node, vips, TrafficReader.ReadFrontends(ha), TrackChains.Resolve(TrafficReader.ReadBackends(ha)))
         {
             Placement = PlacementReader.Read(ha.Sub("placement")),
             Tracks = TrackReader.Read(ha),
@@ -72,13 +72,13 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         ha.RejectUnknown();
 
         HaConfigValidator.Validate(settings, root, reading, interfaces);
-        ImmutableArray<WrittenValue> written = [.. WrittenValue.AllOf(root), .. reading.Contents.DistinctBy(content => content.Path)];
+        ImmutableArray<WrittenValue> written = [.. WrittenValue.AllOf(root), .. reading.FileFingerprints.DistinctBy(content => content.Path)];
         settings = settings with
         {
             Services = services with
             {
                 Fingerprint = SharedConfig.FingerprintOf(written, services, localKeys),
-                Vips = TogetherVips.Join(services.Vips),
+                Vips = SyncGroups.MergeSettings(services.Vips),
                 Frontends = [.. services.Frontends.Where(frontend => !frontend.Disabled)],
                 Seeds = [.. settings.Cluster.Seeds.Where(seed => IPAddress.TryParse(seed.Host, out _)).Select(seed => $"{seed}")],
             },

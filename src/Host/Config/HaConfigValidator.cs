@@ -3,20 +3,20 @@ using HaActors.Host.Config.Rules;
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// The rules that concern more than one key. It runs also after errors in single values, whose keys it leaves out, so that one
-/// run tells everything.
+/// Validates constraints that span several keys. Runs even after errors in single values and skips those keys, so that one run reports all
+/// errors.
 /// </summary>
 internal static class HaConfigValidator
 {
-    public static void Validate(HostSettings settings, ConfigObject root, ConfigReading reading, Interfaces interfaces)
+    public static void Validate(HostSettings settings, ConfigObject root, ConfigReadContext reading, Interfaces interfaces)
     {
-        var context = new RuleContext(settings, root, reading, interfaces);
-        new VipRules(context).Check();
-        new VipAddressRules(context).Check();
-        new BackendRules(context).Check();
-        new FrontendRules(context).Check();
-        new KernelRules(context).Check();
-        new BindRules(context).Check();
-        new NodeRules(context).Check();
+        var context = new ConfigValidationContext(settings, root, reading, interfaces);
+        new VipValidator(context).Validate();
+        new VipAddressValidator(context).Validate();
+        new BackendValidator(context).Validate();
+        new FrontendValidator(context).Validate();
+        new KernelModeValidator(context).Validate();
+        new BindValidator(context).Validate();
+        new NodeValidator(context).Validate();
     }
 }

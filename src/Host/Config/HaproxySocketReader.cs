@@ -14,20 +14,20 @@ internal static partial class HaproxySocketReader
         ["admin"] = PbmLevel.Admin,
     };
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Returns null if no socket is configured.</summary>
     public static HaproxySocketSettings? Read(Section section)
     {
-        EndPoint? place = null;
+        EndPoint? listenEndpoint = null;
         if (section.Scalar("bind") is { Text.Length: > 0 } bind)
         {
             if (AdminReader.IsSocketPath(bind.Text))
-                place = new UnixDomainSocketEndPoint(bind.Text);
+                listenEndpoint = new UnixDomainSocketEndPoint(bind.Text);
             else if (Endpoints.TryNumber(bind.Text, 1, 65535, out var port))
-                place = new IPEndPoint(IPAddress.Loopback, port);
+                listenEndpoint = new IPEndPoint(IPAddress.Loopback, port);
             else if (Endpoints.TryBind(bind.Text, out var endpoint))
-                place = endpoint;
+                listenEndpoint = endpoint;
             else
-                section.Reading.Fail(bind, $"must be the absolute path of a socket file, {AdminReader.LongestSocketPath} bytes at most, a port of 127.0.0.1, \"ADDRESS:PORT\", or empty");
+                section.Reading.Fail(bind, $"must be the absolute path of a socket file, {AdminReader.MaxSocketPathLength} bytes at most, a port of 127.0.0.1, \"ADDRESS:PORT\", or empty");
         }
 
         var mode = section.Matching("mode", Octal(), "must be three octal digits, such as 660");
@@ -36,7 +36,7 @@ internal static partial class HaproxySocketReader
             section.Reading.Fail(group, Names.AccountRule);
         var level = section.Choice("level", Levels);
         section.RejectUnknown();
-        return place is null || !Octal().IsMatch(mode) ? null : new HaproxySocketSettings(place, (UnixFileMode)Convert.ToInt32(mode, 8), group?.Text ?? "", level);
+        return listenEndpoint is null || !Octal().IsMatch(mode) ? null : new HaproxySocketSettings(listenEndpoint, (UnixFileMode)Convert.ToInt32(mode, 8), group?.Text ?? "", level);
     }
 
     [GeneratedRegex("^[0-7]{3}$")]

@@ -3,25 +3,26 @@ using System.Text;
 
 namespace HaActors.Host.Config;
 
-/// <summary>A key of a HOCON text and where it stands, or an include statement.</summary>
-/// <param name="Path">Full path of the key; for an include the path of the object that it stands in.</param>
+/// <summary>A key or an include statement in a HOCON text, with its position.</summary>
+/// <param name="Path">Full path of the key. For an include, the path of the enclosing object.</param>
 /// <param name="Start">Index of the first character of the statement.</param>
 /// <param name="End">Index after the key, or after the whole include statement.</param>
-/// <param name="Include">What an include names, as written; null: a key.</param>
-/// <param name="IsPlain">Whether it gives a key of the block around it a value: no block, nothing added with +=, nothing made from others with ${}.</param>
+/// <param name="Include">The include target as written, or null for a key.</param>
+/// <param name="IsPlain">
+/// True for a simple assignment to a direct key of the enclosing block: not a block, +=, or a ${} substitution.
+/// </param>
 internal sealed record HoconStatement(ImmutableArray<string> Path, int Start, int End, HoconInclude? Include, bool IsPlain = false);
 
 /// <summary>The kinds of include of the HOCON specification: <c>"x"</c>, <c>file("x")</c>, and those that do not name a file.</summary>
 internal sealed record HoconInclude(string Target, bool NamesFile);
 
 /// <summary>
-/// Finds the keys and the includes of a HOCON text without judging it; errors of syntax are for the parser to tell.
-/// It exists because the parser reports neither the file nor the line of a value, and lets an included file override the
-/// including one wherever the include stands.
+/// Locates the keys and includes of a HOCON text and leaves syntax errors to the parser. It exists because the parser reports neither the
+/// file nor the line of a value, and lets an included file override the including one regardless of the include's position.
 /// </summary>
 internal sealed class HoconScanner
 {
-    /// <summary>Deepest nesting that is followed; real configurations have about five levels. Hocon 2.0.4 ends the process at some thousands.</summary>
+    /// <summary>Real configurations nest about five levels deep. Hocon 2.0.4 crashes the process at a few thousand.</summary>
     public const int MaxDepth = 100;
 
     private const string Include = "include";
@@ -33,7 +34,7 @@ internal sealed class HoconScanner
     private readonly Stack<ImmutableArray<string>> _objects = new([[]]);
     private readonly List<HoconStatement> _found = [];
     private readonly StringBuilder _word = new();
-    private int _at;
+    private int _position;
 
     private HoconScanner(string text) => _text = text;
 
@@ -54,12 +55,12 @@ internal sealed class HoconScanner
     public static HoconScanner Scan(string text)
     {
         var scanner = new HoconScanner(text);
-        while (scanner._at < text.Length)
+        while (scanner._position < text.Length)
             scanner.Step();
         return scanner;
     }
 
-    private char Current => _at < _text.Length ? _text[_at] : '\n';
+    private char Current => _position < _text.Length ? _text[_position] : '\n';
 
     private void Step()
     {
@@ -73,7 +74,7 @@ internal sealed class HoconScanner
             case '}':
                 if (_objects.Count > 1)
                     _objects.Pop();
-                _at++;
+                _position++;
                 break;
             default:
                 if (!TryInclude())
@@ -82,50 +83,50 @@ internal sealed class HoconScanner
         }
     }
 
-    /// <summary>Goes into an object, or gives up on the text when it is one that no parser takes.</summary>
+    /// <summary>Enters an object. Stops scanning if the nesting is too deep.</summary>
     private void Enter(ImmutableArray<string> path)
     {
         _objects.Push(path);
-        _at++;
-        GiveUpBeyond(_objects.Count);
+        _position++;
+        CheckDepth(_objects.Count);
     }
 
-    private void GiveUpBeyond(int depth)
+    private void CheckDepth(int depth)
     {
         if (depth > MaxDepth)
-            (NestsTooDeep, _at) = (true, _text.Length);
+            (NestsTooDeep, _position) = (true, _text.Length);
     }
 
     private bool TryInclude()
     {
-        if (string.CompareOrdinal(_text, _at, Include, 0, Include.Length) != 0)
+        if (string.CompareOrdinal(_text, _position, Include, 0, Include.Length) != 0)
             return false;
-        var start = _at;
-        _at += Include.Length;
+        var start = _position;
+        _position += Include.Length;
         var wrapper = "";
-        while (_at < _text.Length && Current is not ('"' or '\n' or '=' or ':' or '{'))
-            wrapper += _text[_at++];
+        while (_position < _text.Length && Current is not ('"' or '\n' or '=' or ':' or '{'))
+            wrapper += _text[_position++];
         if (Current != '"' || wrapper.Trim().Any(c => !char.IsAsciiLetter(c) && c != '('))
         {
-            _at = start;
+            _position = start;
             return false;
         }
 
         var target = Quoted();
         while (Current is ')' or ' ')
-            _at++;
+            _position++;
         var namesFile = wrapper.Replace("required(", "").Trim() is "" or "file(";
-        _found.Add(new HoconStatement(_objects.Peek(), start, _at, new HoconInclude(target, namesFile)));
+        _found.Add(new HoconStatement(_objects.Peek(), start, _position, new HoconInclude(target, namesFile)));
         return true;
     }
 
     private void Key()
     {
-        var start = _at;
+        var start = _position;
         var path = _objects.Peek();
         _word.Clear();
         var isPlain = true;
-        while (_at < _text.Length && Current is not ('=' or ':' or '{' or '}' or '\n' or ','))
+        while (_position < _text.Length && Current is not ('=' or ':' or '{' or '}' or '\n' or ','))
         {
             isPlain &= Current is not ('.' or '+');
             if (Current == '"')
@@ -133,15 +134,15 @@ internal sealed class HoconScanner
             else if (Current == '.')
                 EndWord();
             else if (Current is ' ' or '\t' or '+')
-                _at++;
+                _position++;
             else
-                _word.Append(_text[_at++]);
+                _word.Append(_text[_position++]);
         }
 
-        var end = _at;
+        var end = _position;
         path = path.Add(_word.ToString());
         if (Current is '=' or ':')
-            _at++;
+            _position++;
         isPlain &= Value(path);
         _found.Add(new HoconStatement(path, start, end, null, isPlain));
 
@@ -149,8 +150,8 @@ internal sealed class HoconScanner
         {
             path = path.Add(_word.ToString());
             _word.Clear();
-            _at++;
-            GiveUpBeyond(path.Length);
+            _position++;
+            CheckDepth(path.Length);
         }
     }
 
@@ -161,7 +162,7 @@ internal sealed class HoconScanner
         var depth = 0;
         var objects = 0;
         var isPlain = true;
-        while (_at < _text.Length)
+        while (_position < _text.Length)
         {
             if (SkipComment())
                 continue;
@@ -170,15 +171,15 @@ internal sealed class HoconScanner
                 case '"':
                     Quoted();
                     continue;
-                case '$' when _at + 1 < _text.Length && _text[_at + 1] == '{':
-                    _at = Math.Max(_text.IndexOf('}', _at), _at) + 1;
+                case '$' when _position + 1 < _text.Length && _text[_position + 1] == '{':
+                    _position = Math.Max(_text.IndexOf('}', _position), _position) + 1;
                     isPlain = false;
                     continue;
                 case '{' when depth == 0:
                     Enter(path);
                     return false;
                 case '[' or '{':
-                    GiveUpBeyond(++depth);
+                    CheckDepth(++depth);
                     break;
                 case '}' when depth == 0:
                     return isPlain;
@@ -191,8 +192,8 @@ internal sealed class HoconScanner
 
             objects += Current switch { '{' => 1, '}' => -1, _ => 0 };
             if (objects == 0 && Reserved.Contains(Current))
-                FirstReserved ??= _at;
-            _at++;
+                FirstReserved ??= _position;
+            _position++;
         }
 
         return isPlain;
@@ -201,28 +202,28 @@ internal sealed class HoconScanner
     /// <summary>Reads a string with one or three quotes and leaves the position after it.</summary>
     private string Quoted()
     {
-        var fence = string.CompareOrdinal(_text, _at, "\"\"\"", 0, 3) == 0 ? "\"\"\"" : "\"";
-        var start = _at + fence.Length;
-        _at = start;
-        while (_at < _text.Length && string.CompareOrdinal(_text, _at, fence, 0, fence.Length) != 0)
-            _at += fence.Length == 1 && Current == '\\' ? 2 : 1;
-        var content = _text[start..Math.Min(_at, _text.Length)];
-        _at = Math.Min(_at + fence.Length, _text.Length);
+        var fence = string.CompareOrdinal(_text, _position, "\"\"\"", 0, 3) == 0 ? "\"\"\"" : "\"";
+        var start = _position + fence.Length;
+        _position = start;
+        while (_position < _text.Length && string.CompareOrdinal(_text, _position, fence, 0, fence.Length) != 0)
+            _position += fence.Length == 1 && Current == '\\' ? 2 : 1;
+        var content = _text[start..Math.Min(_position, _text.Length)];
+        _position = Math.Min(_position + fence.Length, _text.Length);
         return content;
     }
 
     private bool SkipComment()
     {
-        if (Current != '#' && (Current != '/' || _at + 1 >= _text.Length || _text[_at + 1] != '/'))
+        if (Current != '#' && (Current != '/' || _position + 1 >= _text.Length || _text[_position + 1] != '/'))
             return false;
-        while (_at < _text.Length && Current != '\n')
-            _at++;
+        while (_position < _text.Length && Current != '\n')
+            _position++;
         return true;
     }
 
     private bool Advance()
     {
-        _at++;
+        _position++;
         return true;
     }
 }

@@ -3,8 +3,8 @@ using System.Text;
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// Writes a block as HOCON that every parser reads alike: each key and value quoted and escaped. The parser's own printer
-/// leaves quotes inside values bare.
+/// Writes a block as unambiguous HOCON, with every key and value quoted and escaped. The parser's own printer does not escape quotes inside
+/// values.
 /// </summary>
 internal static class HoconText
 {

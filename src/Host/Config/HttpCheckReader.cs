@@ -4,11 +4,11 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads the keys of a <c>check</c> block that say what an HTTP request is and which answer is good.</summary>
+/// <summary>Reads the HTTP request and the expected response from a <c>check</c> block.</summary>
 internal static partial class HttpCheckReader
 {
-    /// <summary>Lines of the head that follow from other keys.</summary>
-    private static readonly string[] OwnHeaders = ["host", "connection", "content-length", "transfer-encoding"];
+    /// <summary>Headers that are derived from other keys.</summary>
+    private static readonly string[] GeneratedHeaders = ["host", "connection", "content-length", "transfer-encoding"];
 
     public static HttpProbeSettings Read(Section section)
     {
@@ -33,7 +33,7 @@ internal static partial class HttpCheckReader
     {
         if (!HeaderLine().IsMatch(text.Text))
             section.Reading.Fail(text.Path, null, "must be \"Name: value\" (hidden, as it may hold a password)", text.Source);
-        else if (OwnHeaders.Contains(text.Text[..text.Text.IndexOf(':')].ToLowerInvariant()))
+        else if (GeneratedHeaders.Contains(text.Text[..text.Text.IndexOf(':')].ToLowerInvariant()))
             section.Reading.Fail(text, "must not be one of Host (key host), Connection, Content-Length, Transfer-Encoding");
         return text.Text;
     }
@@ -44,7 +44,7 @@ internal static partial class HttpCheckReader
             return null;
         var pattern = CheckPatterns.Parse(text.Text);
         if (pattern is null)
-            section.Reading.Fail(text, CheckPatterns.Rule);
+            section.Reading.Fail(text, CheckPatterns.SyntaxMessage);
         return pattern;
     }
 
@@ -66,11 +66,11 @@ internal static partial class HttpCheckReader
     {
         var parts = text.Split('-');
         var max = 0;
-        var good = Endpoints.TryNumber(parts[0], 100, 599, out var min)
+        var isValid = Endpoints.TryNumber(parts[0], 100, 599, out var min)
             && Endpoints.TryNumber(parts[^1], min, 599, out max)
             && parts.Length <= 2;
         range = new StatusRange(min, max);
-        return good;
+        return isValid;
     }
 
     /// <summary>RFC 9110 section 5.6.2: a method is a token.</summary>

@@ -5,12 +5,12 @@ namespace HaActors.Host.Config;
 /// <summary>Reads the keys of frontends, backends and servers that are for mode http.</summary>
 internal static class HttpReader
 {
-    private static readonly TimeSpan ShortestTimeout = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan LongestTimeout = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(24);
 
-    // They would be obeyed in silence by nobody in mode tcp.
-    private static readonly string[] OfRequests =
+    // Rejected in mode tcp, where they would be silently ignored.
+    private static readonly string[] HttpOnlyKeys =
         ["rules", "response-rules", "forwarded-for", "forwarded-proto", "forwarded", "compression", "monitor-uri", "monitor-fail", "error-files", "capture-request-headers", "capture-response-headers",
         "rules-see-changes", "path-matching", "host-matching", "timeout-http-request", "timeout-http-keep-alive"];
 
@@ -33,21 +33,21 @@ internal static class HttpReader
     /// <summary>Reads a frontend's keys; null in mode tcp.</summary>
     public static HttpSettings? Frontend(Section section, AclReader acls, bool isHttp)
     {
-        foreach (var key in isHttp ? [] : OfRequests.Where(key => section.Own(key) is not null && !section.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)))
+        foreach (var key in isHttp ? [] : HttpOnlyKeys.Where(key => section.Own(key) is not null && !section.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)))
             section.Reading.Fail(section.Own(key)!, "needs mode = http");
         if (isHttp && section.Own("server-names") is { } names)
             section.Reading.Fail(names, "needs mode = tcp: in mode http, rules choose the backend by hdr(host)");
         var settings = Shared(section, acls, new HttpSettings
         {
-            RequestTimeout = section.Duration("timeout-http-request", ShortestTimeout, LongestTimeout),
-            KeepAliveTimeout = section.Duration("timeout-http-keep-alive", ShortestTimeout, LongestTimeout),
+            RequestTimeout = section.Duration("timeout-http-request", MinTimeout, MaxTimeout),
+            KeepAliveTimeout = section.Duration("timeout-http-keep-alive", MinTimeout, MaxTimeout),
             RulesSeeChanges = section.Flag("rules-see-changes"),
             NormalizesPath = section.Choice("path-matching", Matchings),
             NormalizesHost = section.Choice("host-matching", Matchings),
             MonitorUri = MonitorUri(section),
             MonitorFail = section.Scalar("monitor-fail") is { Text.Length: > 0 } fail ? acls.Condition(fail.Text, fail) : null,
             RequestCaptures = CaptureReader.Read(section, "capture-request-headers"),
-            AnswerCaptures = CaptureReader.Read(section, "capture-response-headers"),
+            ResponseCaptures = CaptureReader.Read(section, "capture-response-headers"),
         });
         if (!settings.RulesSeeChanges && settings.Rules.Concat(settings.ResponseRules).Any(rule => rule.Action is HttpAction.SetVariable))
             section.Reading.Fail(section.Find("rules")!, "set-var needs rules-see-changes = true, or no rule would see it");
@@ -59,9 +59,9 @@ internal static class HttpReader
     {
         HashHeader = BalanceReader.Algorithm(section).Header,
         Reuse = section.Choice("http-reuse", Reuses),
-        SpeaksHttp2 = section.Choice("proto", Protocols),
+        UsesHttp2 = section.Choice("proto", Protocols),
         ServerClose = section.Flag("http-server-close"),
-        IdleTimeout = section.Duration("pool-purge-delay", ShortestTimeout, LongestTimeout),
+        IdleTimeout = section.Duration("pool-purge-delay", MinTimeout, MaxTimeout),
         MaxIdle = section.Integer("pool-max-conn", 0, 100_000),
         Cookie = Cookie(section.Sub("cookie")),
     });
@@ -83,8 +83,8 @@ internal static class HttpReader
     {
         foreach (var unknown in section.List("algo").Where(name => !Codings.ContainsKey(name.Text)))
             section.Reading.Fail(unknown, "must be gzip or br");
-        foreach (var odd in section.List("type").Where(type => type.Text.Length == 0 || type.Text.Any(letter => letter is <= ' ' or > '~')))
-            section.Reading.Fail(odd, "must be the beginning of a Content-Type, such as text/ or application/json");
+        foreach (var invalid in section.List("type").Where(type => type.Text.Length == 0 || type.Text.Any(c => c is <= ' ' or > '~')))
+            section.Reading.Fail(invalid, "must be the beginning of a Content-Type, such as text/ or application/json");
         var settings = new CompressionSettings([.. section.List("algo").Select(name => Codings.GetValueOrDefault(name.Text))], [.. section.List("type").Select(type => type.Text)]);
         section.RejectUnknown();
         return settings.Codings.IsEmpty ? CompressionSettings.None : settings;
@@ -123,7 +123,7 @@ internal static class HttpReader
     {
         if (section.Scalar("monitor-uri") is not { Text.Length: > 0 } uri)
             return "";
-        if (uri.Text[0] != '/' || uri.Text.Any(letter => letter is <= ' ' or > '~' or '?' or '#'))
+        if (uri.Text[0] != '/' || uri.Text.Any(c => c is <= ' ' or > '~' or '?' or '#'))
             section.Reading.Fail(uri, "must be a path: a slash first, no blank, ? and #");
         return uri.Text;
     }

@@ -10,7 +10,7 @@ namespace HaActors.Host.Config;
 /// <summary>The network interfaces of this machine with their addresses; a snapshot.</summary>
 public sealed record Interfaces(ImmutableDictionary<string, ImmutableArray<IpPrefix>> ByName)
 {
-    /// <summary>For a configuration of another machine: rules about missing interfaces are left to that one.</summary>
+    /// <summary>Used to validate a configuration for another machine. Checks that need an interface are skipped.</summary>
     public static Interfaces None { get; } = new(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty);
 
     public static Interfaces OfThisMachine() => new(NetworkInterface.GetAllNetworkInterfaces()
@@ -20,22 +20,25 @@ public sealed record Interfaces(ImmutableDictionary<string, ImmutableArray<IpPre
         OwnLinks = VirtualMacLinks.Names(),
     };
 
-    /// <summary>Names of those that a run of this program has made for virtual MACs.</summary>
+    /// <summary>Names of the interfaces that this program created for virtual MACs, in this or an earlier run.</summary>
     public ImmutableHashSet<string> OwnLinks { get; init; } = [];
 
-    /// <summary>All names, for a sentence.</summary>
-    public string Listed => string.Join(", ", ByName.Keys.Order(StringComparer.Ordinal));
+    /// <summary>All names, comma-separated for messages.</summary>
+    public string NameList => string.Join(", ", ByName.Keys.Order(StringComparer.Ordinal));
 
     public bool Has(string name) => ByName.ContainsKey(name);
 
     public ImmutableArray<IpPrefix> AddressesOf(string name) => ByName.GetValueOrDefault(name, []);
 
-    /// <summary>Those of one family.</summary>
+    /// <summary>The interface's addresses of one family.</summary>
     public IEnumerable<IpPrefix> AddressesOf(string name, AddressFamily family) =>
         AddressesOf(name).Where(prefix => prefix.Address.AddressFamily == family);
 
-    /// <summary>The interface in whose network an address of the form <c>ADDRESS/LENGTH</c> lies; else the first that has an address and is not <c>lo</c>.</summary>
-    public string InNetworkOf(string prefix)
+    /// <summary>
+    /// Finds the interface whose subnet contains <c>ADDRESS/LENGTH</c>. Falls back to the first interface other than <c>lo</c> that has an
+    /// address.
+    /// </summary>
+    public string FindBySubnet(string prefix)
     {
         var others = ByName.Where(i => i.Key != "lo" && !i.Value.IsEmpty).OrderBy(i => i.Key, StringComparer.Ordinal).ToArray();
         var own = Endpoints.TryPrefix(prefix, out var wanted) ? others.FirstOrDefault(i => i.Value.Any(p => Subnets.Contains(p, wanted.Address))).Key : null;

@@ -4,16 +4,16 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads <c>limits</c> of a frontend, whose words are those of HAProxy's stick tables.</summary>
+/// <summary>Reads a frontend's <c>limits</c>, which use the keywords of HAProxy's stick tables.</summary>
 internal static class LimitReader
 {
-    private const long Largest = 1_000_000_000_000;
+    private const long MaxThreshold = 1_000_000_000_000;
 
-    private const string OverRule =
+    private const string OverSyntaxMessage =
         "must be \"WHO WHAT NUMBER/PERIOD\": src, src/24 or src/24/64, hdr(NAME) or cook(NAME); conn-cur (without a period), conn-rate, http-req-rate, "
         + "http-err-rate or bytes-out-rate; such as \"src conn-rate 20/10s\"";
 
-    private const string ThenRule = "must be one of: log; reject; deny [STATUS]; tarpit TIME; ban TIME";
+    private const string ThenSyntaxMessage = "must be one of: log; reject; deny [STATUS]; tarpit TIME; ban TIME";
 
     private static readonly Dictionary<string, LimitCount> Counts = new()
     {
@@ -35,14 +35,14 @@ internal static class LimitReader
             section.RejectUnknown();
         }
 
-        if (limits.Count > LimitSettings.MostOfFrontend)
-            frontend.Reading.Fail($"{frontend.Path}.limits", $"{limits.Count}", $"must be {LimitSettings.MostOfFrontend} at most", frontend.Source);
+        if (limits.Count > LimitSettings.MaxPerFrontend)
+            frontend.Reading.Fail($"{frontend.Path}.limits", $"{limits.Count}", $"must be {LimitSettings.MaxPerFrontend} at most", frontend.Source);
         return limits.ToImmutable();
     }
 
     private static LimitSettings? Read(string name, Section section, AclReader acls, bool isHttp)
     {
-        var size = section.Find("size") is null ? RateSize : section.Integer("size", 64, 10_000_000);
+        var size = section.Find("size") is null ? DefaultTableSize : section.Integer("size", 64, 10_000_000);
         var over = Parse(section, "over", Over);
         var then = Parse(section, "then", Then);
         if (over is null || then is null)
@@ -55,8 +55,8 @@ internal static class LimitReader
         return section.Find("if") is null ? limit : limit with { When = Condition(section, acls, limit) };
     }
 
-    // As many as rules can count.
-    private static int RateSize => new LimitSettings("", new LimitKey(StickKey.Source), default, 0, default, new LimitAction.Log()).Size;
+    // The same size as the rate tables of rules.
+    private static int DefaultTableSize => new LimitSettings("", new LimitKey(StickKey.Source), default, 0, default, new LimitAction.Log()).Size;
 
     private static HttpCondition? Condition(Section section, AclReader acls, LimitSettings limit)
     {
@@ -65,7 +65,7 @@ internal static class LimitReader
         try
         {
             foreach (var leaf in when.Leaves)
-                RuleReader.CheckSide(leaf, limit.Count is LimitCount.Requests ? RuleKind.Request : RuleKind.HttpConnection);
+                RuleReader.ValidateConditionScope(leaf, limit.Count is LimitCount.Requests ? RuleKind.Request : RuleKind.HttpConnection);
         }
         catch (FormatException error)
         {
@@ -93,28 +93,28 @@ internal static class LimitReader
 
     private static LimitSettings Over(string[] words)
     {
-        if (words is not [var who, var what, var much] || !Counts.TryGetValue(what, out var count))
-            throw new FormatException(OverRule);
-        var key = Key(who);
+        if (words is not [var keyText, var counterName, var threshold] || !Counts.TryGetValue(counterName, out var count))
+            throw new FormatException(OverSyntaxMessage);
+        var key = Key(keyText);
         if (key.On != StickKey.Source && count != LimitCount.Requests)
-            throw new FormatException($"{who}: only http-req-rate is known by it; must be src");
-        var (number, period) = count == LimitCount.OpenConnections ? (much, TimeSpan.Zero)
-            : much.Split('/') is [var amount, var time] ? (amount, RuleWords.Period(time))
-            : throw new FormatException(OverRule);
+            throw new FormatException($"{keyText}: only http-req-rate is known by it; must be src");
+        var (number, period) = count == LimitCount.OpenConnections ? (threshold, TimeSpan.Zero)
+            : threshold.Split('/') is [var amount, var time] ? (amount, RuleTokenizer.ParsePeriod(time))
+            : throw new FormatException(OverSyntaxMessage);
         return new LimitSettings("", key, count, Number(number), period, new LimitAction.Log()) { Text = string.Join(' ', words) };
     }
 
-    private static LimitKey Key(string who)
+    private static LimitKey Key(string keyText)
     {
-        var (name, argument) = RuleWords.Call(who);
+        var (name, argument) = RuleTokenizer.SplitCall(keyText);
         if (name is "hdr" or "cook" && argument is not null && HttpNames.IsToken(argument))
             return new LimitKey(name == "hdr" ? StickKey.Header : StickKey.Cookie, argument);
-        return who.Split('/') switch
+        return keyText.Split('/') switch
         {
             ["src"] => new LimitKey(StickKey.Source),
             ["src", var length4] => new LimitKey(StickKey.Source, "", Length(length4, 32)),
             ["src", var length4, var length6] => new LimitKey(StickKey.Source, "", Length(length4, 32), Length(length6, 128)),
-            _ => throw new FormatException(OverRule),
+            _ => throw new FormatException(OverSyntaxMessage),
         };
     }
 
@@ -126,21 +126,21 @@ internal static class LimitReader
         ["deny", var status] => new LimitAction.Deny(RuleReader.ErrorStatus(status)),
         ["tarpit", var time] => new LimitAction.Tarpit(Time(time, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1))),
         ["ban", var time] => new LimitAction.Ban(Time(time, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365))),
-        _ => throw new FormatException(ThenRule),
+        _ => throw new FormatException(ThenSyntaxMessage),
     };
 
-    private static TimeSpan Time(string text, TimeSpan least, TimeSpan most) =>
-        Durations.TryParse(text, out var time) && time >= least && time <= most
+    private static TimeSpan Time(string text, TimeSpan min, TimeSpan max) =>
+        Durations.TryParse(text, out var time) && time >= min && time <= max
             ? time
-            : throw new FormatException($"{text}: must be a duration with a unit, {Durations.Format(least)}-{Durations.Format(most)}");
+            : throw new FormatException($"{text}: must be a duration with a unit, {Durations.Format(min)}-{Durations.Format(max)}");
 
-    private static int Length(string text, int most) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var length) && length >= 1 && length <= most
+    private static int Length(string text, int max) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var length) && length >= 1 && length <= max
             ? length
-            : throw new FormatException($"{text}: must be the length of a network, 1-{most}");
+            : throw new FormatException($"{text}: must be the length of a network, 1-{max}");
 
     private static long Number(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= Largest
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= MaxThreshold
             ? number
-            : throw new FormatException($"{text}: must be a whole number, 0-{Largest}");
+            : throw new FormatException($"{text}: must be a whole number, 0-{MaxThreshold}");
 }

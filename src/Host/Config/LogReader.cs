@@ -47,9 +47,9 @@ internal static class LogReader
         if (text.StartsWith(Syslog, StringComparison.Ordinal))
         {
             var target = text[Syslog.Length..];
-            if (target.StartsWith('/') && Encoding.UTF8.GetByteCount(target) > AdminReader.LongestSocketPath)
+            if (target.StartsWith('/') && Encoding.UTF8.GetByteCount(target) > AdminReader.MaxSocketPathLength)
             {
-                section.Reading.Fail(to, $"a socket's path must have at most {AdminReader.LongestSocketPath} bytes");
+                section.Reading.Fail(to, $"a socket's path must have at most {AdminReader.MaxSocketPathLength} bytes");
                 return null;
             }
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Names that operators choose, and help with misspelt ones.</summary>
+/// <summary>Validates operator-chosen names and suggests corrections for misspelled ones.</summary>
 internal static partial class Names
 {
     public const string EntryRule = "a name has 1-63 letters, digits, '-' or '_', and starts with a letter or digit";
@@ -18,38 +18,38 @@ internal static partial class Names
     public const string AccountRule = "must be the name of an account or group: 1-32 letters, digits, '-', '_' or '.', starting with a letter or '_'";
 
     /// <summary>RFC 1035 section 2.3.4: 255 octets, less those for the first length and the root.</summary>
-    private const int LongestHostName = 253;
+    private const int MaxHostNameLength = 253;
 
     public static bool IsEntryName(string name) => EntryName().IsMatch(name);
 
     public static bool IsNodeName(string name) => NodeName().IsMatch(name);
 
-    /// <summary>What useradd(8) takes, and the capitals and dots that directories have as well.</summary>
+    /// <summary>Accepts what useradd(8) does, plus the capitals and dots that directory services allow.</summary>
     public static bool IsAccountName(string name) => AccountName().IsMatch(name);
 
     public static bool IsInterfaceName(string name) => InterfaceName().IsMatch(name);
 
     /// <summary>
-    /// Labels of RFC 1123 section 2.1, and the underscore that many resolvers allow. Not all digits and dots: the C library
-    /// would take 10.1 for the address 10.0.0.1.
+    /// Accepts the labels of RFC 1123 section 2.1, plus the underscore that many resolvers allow. Rejects names of only digits and dots,
+    /// because the C library would read 10.1 as the address 10.0.0.1.
     /// </summary>
     public static bool IsHostName(string name) =>
-        name.Length <= LongestHostName
+        name.Length <= MaxHostNameLength
         && (name.EndsWith('.') ? name[..^1] : name).Split('.').All(label => HostLabel().IsMatch(label))
         && !name.All(c => char.IsAsciiDigit(c) || c == '.');
 
-    /// <summary>Akka allows more in the name of an actor system; this is what also reads well in logs and addresses.</summary>
+    /// <summary>Stricter than Akka's rule for actor system names, so that the name is readable in logs and addresses.</summary>
     public static bool IsClusterName(string name) => ClusterName().IsMatch(name);
 
-    /// <summary>The known name that a misspelt one most likely means; null: none is near.</summary>
+    /// <summary>Returns the known name closest to a misspelled one, or null if none is close.</summary>
     public static string? Nearest(string name, IEnumerable<string> known) =>
         known.Select(k => (Name: k, Distance: Distance(name, k)))
-            .Where(k => k.Distance <= Math.Max(1, k.Name.Length / 3) || Begins(name, k.Name) || Begins(k.Name, name))
+            .Where(k => k.Distance <= Math.Max(1, k.Name.Length / 3) || HasPrefix(name, k.Name) || HasPrefix(k.Name, name))
             .OrderBy(k => k.Distance)
             .Select(k => k.Name)
             .FirstOrDefault();
 
-    private static bool Begins(string name, string other) => other.Length > 2 && name.StartsWith(other, StringComparison.Ordinal);
+    private static bool HasPrefix(string name, string other) => other.Length > 2 && name.StartsWith(other, StringComparison.Ordinal);
 
     /// <summary>Levenshtein distance: insertions, deletions and replacements of one character.</summary>
     private static int Distance(string a, string b)

@@ -8,11 +8,11 @@ namespace HaActors.Host.Config;
 /// <summary>Reads <c>ha.clients</c>: networks, and files of networks.</summary>
 internal static class NetworkListReader
 {
-    /// <summary>What <see cref="Networks.Parse"/> takes.</summary>
-    public const string Rule = "must be an address or a network such as 10.0.0.0/8, without bits behind the prefix";
+    /// <summary>Describes the input that <see cref="Networks.Parse"/> accepts.</summary>
+    public const string SyntaxMessage = "must be an address or a network such as 10.0.0.0/8, without bits behind the prefix";
 
-    // Of one file: whoever gives a wrong file need not read all of it again.
-    private const int MostErrors = 10;
+    // Avoids one error per line when the wrong file is given.
+    private const int MaxErrorsPerFile = 10;
 
     public static ClientLists Read(Section section)
     {
@@ -31,29 +31,29 @@ internal static class NetworkListReader
             else if (Networks.Parse(entry.Text) is { } network)
                 networks.Add(network);
             else
-                section.Reading.Fail(entry, Rule + ", or the path of a file of them");
+                section.Reading.Fail(entry, SyntaxMessage + ", or the path of a file of them");
         }
 
         return networks.ToImmutable();
     }
 
-    private static void ReadFile(ConfigReading reading, ConfigScalar file, ImmutableArray<IPNetwork>.Builder networks)
+    private static void ReadFile(ConfigReadContext reading, ConfigScalar file, ImmutableArray<IPNetwork>.Builder networks)
     {
         try
         {
-            reading.NoteFile(file.Path, file.Text);
+            reading.RecordFile(file.Path, file.Text);
             var (number, errors) = (0, 0);
             foreach (var line in File.ReadLines(file.Text))
             {
                 number++;
-                // Lists on the web say whose a network is behind one of these.
+                // Published lists put the network's owner after one of these characters.
                 var text = line.Split(['#', ';'], 2)[0].Trim();
                 if (text.Length == 0)
                     continue;
                 if (Networks.Parse(text) is { } network)
                     networks.Add(network);
-                else if (++errors <= MostErrors)
-                    reading.Fail(file.Path, text, Rule, $"{file.Text}:{number}");
+                else if (++errors <= MaxErrorsPerFile)
+                    reading.Fail(file.Path, text, SyntaxMessage, $"{file.Text}:{number}");
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -24,7 +24,7 @@ internal static class NodeReader
             Address(section, interfaceName, interfaces, vipAddresses),
             section.Integer("weight", 0, 1000))
         {
-            BufferSize = section.Integer("bufsize", NodeSettings.LeastBufferSize, NodeSettings.MostBufferSize),
+            BufferSize = section.Integer("bufsize", NodeSettings.MinBufferSize, NodeSettings.MaxBufferSize),
             TicketKeyRotation = section.Duration("ticket-key-rotation", TimeSpan.FromSeconds(1), NodeSettings.MaxTicketKeyRotation),
             Http2MemoryMegabytes = section.Integer("http2-memory-mb", 0, 65536),
         };
@@ -48,14 +48,14 @@ internal static class NodeReader
     private static IPAddress OwnAddress(
         Section section, ConfigScalar interfaceName, Interfaces interfaces, IReadOnlySet<IPAddress> vipAddresses)
     {
-        // A VIP that a killed predecessor left behind is not the node's own address.
+        // Skip VIPs that a killed earlier process left on the interface.
         var own = interfaces.AddressesOf(interfaceName.Text, AddressFamily.InterNetwork).Select(p => p.Address).FirstOrDefault(a => !vipAddresses.Contains(a));
         if (own is not null)
             return own;
         if (interfaces.Has(interfaceName.Text))
             section.Reading.Fail($"{section.Path}.address", null, $"must be given: interface {interfaceName.Text} has no IPv4 address of its own", interfaceName.Source);
         else
-            section.Reading.Fail(interfaceName, $"must be an interface of this machine, which has {interfaces.Listed}; for another machine, give {section.Path}.address as well");
+            section.Reading.Fail(interfaceName, $"must be an interface of this machine, which has {interfaces.NameList}; for another machine, give {section.Path}.address as well");
         return IPAddress.None;
     }
 }

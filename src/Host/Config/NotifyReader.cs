@@ -5,12 +5,12 @@ namespace HaActors.Host.Config;
 /// <summary>Reads which programs are run when a server or a VIP changes.</summary>
 internal static class NotifyReader
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
     public static NotifySettings Read(Section section) => new(
-        [.. Program(section, "notify-up")], [.. Program(section, "notify-down")], section.Duration("notify-timeout", Shortest, Longest))
+        [.. Program(section, "notify-up")], [.. Program(section, "notify-down")], section.Duration("notify-timeout", MinTimeout, MaxTimeout))
     {
         First = section.Flag("notify-first"),
         User = ScriptUserReader.Read(section),
@@ -22,7 +22,7 @@ internal static class NotifyReader
         [.. Program(section, "notify-fault")],
         [.. Program(section, "notify-stop")],
         [.. Program(section, "notify")],
-        section.Duration("notify-timeout", Shortest, Longest))
+        section.Duration("notify-timeout", MinTimeout, MaxTimeout))
     {
         User = ScriptUserReader.Read(section),
     };

@@ -3,14 +3,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads files of certificates and keys in PEM form (RFC 7468) and says what is wrong with them.</summary>
+/// <summary>Reads and validates PEM files of certificates and keys (RFC 7468).</summary>
 internal static class PemFile
 {
-    // A chain and its key are a few kB; a device file has no end.
-    private const int LargestFile = 1024 * 1024;
+    // A chain and its key are a few kB, but a device file may be endless.
+    private const int MaxFileSize = 1024 * 1024;
 
     /// <summary>The certificates of a file, at least one; null after an error.</summary>
-    public static X509Certificate2Collection? Certificates(ConfigReading reading, ConfigScalar file)
+    public static X509Certificate2Collection? Certificates(ConfigReadContext reading, ConfigScalar file)
     {
         if (Text(reading, file) is not { } text)
             return null;
@@ -30,8 +30,8 @@ internal static class PemFile
         return null;
     }
 
-    /// <summary>Why a text does not serve as a private key; null: it does.</summary>
-    public static string? KeyFault(string text)
+    /// <summary>Returns why the text is not a usable private key, or null if it is one.</summary>
+    public static string? ValidateKey(string text)
     {
         if (!PemEncoding.TryFind(text, out _))
             return "must hold a private key in PEM form";
@@ -41,11 +41,11 @@ internal static class PemFile
     }
 
     /// <summary>The text of a file; null after an error.</summary>
-    public static string? Text(ConfigReading reading, ConfigScalar file)
+    public static string? Text(ConfigReadContext reading, ConfigScalar file)
     {
         try
         {
-            var text = new char[LargestFile];
+            var text = new char[MaxFileSize];
             using var reader = File.OpenText(file.Text);
             return new string(text, 0, reader.ReadBlock(text));
         }

@@ -4,8 +4,8 @@ using HaActors.Net.Model;
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// Reads what a <c>check</c> block probes. Every key is read whatever the type is, so that one pass finds every error; a key that the type has no
-/// use for is an error where the block itself gives it.
+/// Reads the probe of a <c>check</c> block. All keys are read regardless of the type, so that one pass finds every error. A key that does
+/// not apply to the type is an error if the block itself sets it.
 /// </summary>
 internal static partial class ProbeReader
 {
@@ -34,24 +34,24 @@ internal static partial class ProbeReader
         Program,
     }
 
-    private static readonly Dictionary<string, CheckType> Types = Enum.GetValues<CheckType>().ToDictionary(WordOf);
+    private static readonly Dictionary<string, CheckType> Types = Enum.GetValues<CheckType>().ToDictionary(KeywordOf);
 
     private static readonly CheckType[] Mail = [CheckType.Smtp, CheckType.Lmtp, CheckType.Pop3, CheckType.Imap];
 
     private static readonly CheckType[] Http = [CheckType.Http, CheckType.Https];
 
-    private static readonly CheckType[] TlsByChoice = [CheckType.Grpc, .. Mail, CheckType.Redis, CheckType.Postgresql, CheckType.Mysql, CheckType.Ldap, CheckType.SendExpect];
+    private static readonly CheckType[] OptionalTls = [CheckType.Grpc, .. Mail, CheckType.Redis, CheckType.Postgresql, CheckType.Mysql, CheckType.Ldap, CheckType.SendExpect];
 
     private static readonly CheckType[] Connecting = [.. Enum.GetValues<CheckType>().Where(type => type != CheckType.Program)];
 
-    private static readonly CheckType[] AnyTls = [CheckType.Tls, CheckType.Https, .. TlsByChoice];
+    private static readonly CheckType[] AnyTls = [CheckType.Tls, CheckType.Https, .. OptionalTls];
 
-    /// <summary>The types that a key is for; a key that is missing here is for all.</summary>
+    /// <summary>The check types that each key applies to. Unlisted keys apply to all.</summary>
     private static readonly Dictionary<string, CheckType[]> KeyTypes = new()
     {
         ["addr"] = Connecting,
         ["port"] = [.. Connecting.Where(type => type != CheckType.Icmp)],
-        ["send-proxy"] = [CheckType.Tls, .. Http, .. TlsByChoice],
+        ["send-proxy"] = [CheckType.Tls, .. Http, .. OptionalTls],
         ["method"] = Http,
         ["uri"] = Http,
         ["host"] = Http,
@@ -68,7 +68,7 @@ internal static partial class ProbeReader
         ["expect-rcode"] = [CheckType.Dns],
         ["expect-answer"] = [CheckType.Dns],
         ["transport"] = [CheckType.Dns],
-        ["tls"] = TlsByChoice,
+        ["tls"] = OptionalTls,
         ["sni"] = AnyTls,
         ["verify"] = AnyTls,
         ["ca-file"] = AnyTls,
@@ -83,9 +83,9 @@ internal static partial class ProbeReader
         ["kill-after"] = [CheckType.Program],
     };
 
-    private static readonly TimeSpan ShortestKill = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MinKillAfter = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan LongestKill = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxKillAfter = TimeSpan.FromMinutes(1);
 
     private static readonly Dictionary<string, TlsUse> TlsUses = new()
     {
@@ -111,7 +111,7 @@ internal static partial class ProbeReader
         foreach (var (key, types) in KeyTypes)
         {
             if (!areDefaults && section.Own(key) is { } own && !types.Contains(type))
-                section.Reading.Fail(own, $"must not be given for type {WordOf(type)}; it is for {string.Join(", ", types.Select(WordOf))}");
+                section.Reading.Fail(own, $"must not be given for type {KeywordOf(type)}; it is for {string.Join(", ", types.Select(KeywordOf))}");
         }
 
         if ((Mail.Contains(type) || type == CheckType.Ldap) && user.Length == 0 != (password.Length == 0))
@@ -122,10 +122,10 @@ internal static partial class ProbeReader
             CheckType.Http => http,
             CheckType.Https => http with { Tls = tls },
             CheckType.Grpc => new GrpcProbeSettings(service, tlsIfUsed),
-            CheckType.Smtp => Conversation(MailProtocol.Smtp),
-            CheckType.Lmtp => Conversation(MailProtocol.Lmtp),
-            CheckType.Pop3 => Conversation(MailProtocol.Pop3),
-            CheckType.Imap => Conversation(MailProtocol.Imap),
+            CheckType.Smtp => MailProbe(MailProtocol.Smtp),
+            CheckType.Lmtp => MailProbe(MailProtocol.Lmtp),
+            CheckType.Pop3 => MailProbe(MailProtocol.Pop3),
+            CheckType.Imap => MailProbe(MailProtocol.Imap),
             CheckType.Redis => new RedisProbeSettings(OrNull(user), OrNull(password), tlsIfUsed),
             CheckType.Postgresql => new PostgresqlProbeSettings(OrNull(user) ?? DefaultUser, tlsIfUsed) { Password = OrNull(password) },
             CheckType.Mysql => new MysqlProbeSettings(OrNull(user) ?? DefaultUser, tlsIfUsed) { Password = OrNull(password) },
@@ -137,21 +137,21 @@ internal static partial class ProbeReader
             _ => new TcpProbeSettings(),
         };
 
-        MailProbeSettings Conversation(MailProtocol protocol) =>
+        MailProbeSettings MailProbe(MailProtocol protocol) =>
             new(protocol, helo, use, tlsIfUsed, user.Length == 0 ? null : new Login(user, password));
     }
 
     private static TlsUse TlsUseOf(Section section, CheckType type)
     {
         var use = section.Choice("tls", TlsUses);
-        var fits = type switch
+        var isSupported = type switch
         {
             CheckType.Grpc or CheckType.Redis or CheckType.SendExpect => use != TlsUse.StartTls,
             CheckType.Postgresql or CheckType.Mysql => use != TlsUse.Implicit,
             _ => true,
         };
-        if (!fits && section.Scalar("tls") is { } scalar)
-            section.Reading.Fail(scalar, $"must be none or {(type is CheckType.Postgresql or CheckType.Mysql ? "starttls" : "implicit")} for type {WordOf(type)}");
+        if (!isSupported && section.Scalar("tls") is { } scalar)
+            section.Reading.Fail(scalar, $"must be none or {(type is CheckType.Postgresql or CheckType.Mysql ? "starttls" : "implicit")} for type {KeywordOf(type)}");
         return use;
     }
 
@@ -165,13 +165,13 @@ internal static partial class ProbeReader
         return new ProgramProbeSettings(
             command?.Text ?? "",
             [.. section.List("arguments").Select(argument => argument.Text)],
-            section.Duration("kill-after", ShortestKill, LongestKill))
+            section.Duration("kill-after", MinKillAfter, MaxKillAfter))
         {
             User = ScriptUserReader.Read(section),
         };
     }
 
-    private static string WordOf(CheckType type) => type == CheckType.SendExpect ? "send-expect" : type.ToString().ToLowerInvariant();
+    private static string KeywordOf(CheckType type) => type == CheckType.SendExpect ? "send-expect" : type.ToString().ToLowerInvariant();
 
     private static string? OrNull(string text) => text.Length == 0 ? null : text;
 
@@ -181,7 +181,7 @@ internal static partial class ProbeReader
     [GeneratedRegex(@"^\P{Cc}{0,200}\z")]
     private static partial Regex ServiceName();
 
-    // A line break would let a name or a password add commands of its own.
+    // A line break in a name or password would allow command injection.
     [GeneratedRegex(@"^\P{Cc}*\z")]
     private static partial Regex Printable();
 }

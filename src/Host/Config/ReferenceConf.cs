@@ -1,6 +1,6 @@
 namespace HaActors.Host.Config;
 
-/// <summary>The defaults of every key: hocon/reference.conf, carried in the program.</summary>
+/// <summary>The defaults of all keys, from the embedded hocon/reference.conf.</summary>
 internal static class ReferenceConf
 {
     private const string Resource = "HaActors.reference.conf";
@@ -9,8 +9,8 @@ internal static class ReferenceConf
 
     public static string Text { get; } = ReadResource();
 
-    /// <summary>Whether a value is a default, which nobody has written.</summary>
-    public static bool Gives(ConfigValue? value) => value?.Source.StartsWith(Name, StringComparison.Ordinal) == true;
+    /// <summary>True if the value comes from reference.conf rather than from the operator.</summary>
+    public static bool IsDefault(ConfigValue? value) => value?.Source.StartsWith(Name, StringComparison.Ordinal) == true;
 
     public static ConfigObject Tree { get; } = Parse();
 

@@ -1,9 +1,9 @@
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// Finds values that the blocks of one file give twice to a VIP, a frontend, a backend or a track. HOCON merges blocks of one name and lets
-/// the last value win, so that of two VIPs that were both called web, by copy and paste, the first would vanish without a word. Who writes
-/// the path, as in <c>ha.vips.web.id = 52</c>, means to override, and so does another file.
+/// Finds keys that one file sets twice in blocks of the same VIP, frontend, backend or track. HOCON merges blocks with the same name and
+/// keeps the last value, so of two VIPs both named web by copy and paste, the first would silently vanish. A dotted path such as
+/// <c>ha.vips.web.id = 52</c>, or a value in another file, counts as an intentional override.
 /// </summary>
 internal static class RepeatedKeys
 {
@@ -14,16 +14,16 @@ internal static class RepeatedKeys
             statement => statement.Key is { IsPlain: true, Path: ["ha", "vips" or "frontends" or "backends" or "track", _, ..] }))
         {
             var source = text.Lines[line];
-            var place = (FileOf(source), string.Join('.', key.Path));
-            if (first.TryAdd(place, line))
+            var fileAndPath = (FileOf(source), string.Join('.', key.Path));
+            if (first.TryAdd(fileAndPath, line))
                 continue;
-            // A file that is included twice says the same in the same place.
-            var before = text.Lines[first[place]];
-            if (first[place] == line || before != source)
-                yield return new ConfigError(place.Item2, null, $"is given twice, first at {before}; blocks of one name are one block", source);
+            // A file that is included twice repeats its keys at the same source line, which is not an error.
+            var before = text.Lines[first[fileAndPath]];
+            if (first[fileAndPath] == line || before != source)
+                yield return new ConfigError(fileAndPath.Item2, null, $"is given twice, first at {before}; blocks of one name are one block", source);
         }
     }
 
-    /// <summary>Of FILE:LINE; a text that is in no file is one file as well.</summary>
+    /// <summary>Extracts the file from FILE:LINE. Text without a file counts as one file.</summary>
     private static string FileOf(string source) => source.LastIndexOf(':') is >= 0 and var colon ? source[..colon] : "";
 }

@@ -22,7 +22,7 @@ internal static partial class RuleSecrets
     /// <summary>Removes the line's credentials from an error message about it, which may quote an invalid pattern.</summary>
     public static string HideInMessage(string path, string line, string message) =>
         Find(path, line, onlyKnownSecrets: false)
-            .SelectMany(span => RuleWords.Split(line[span]) ?? [line[span].Trim('"', '\'')])
+            .SelectMany(span => RuleTokenizer.Split(line[span]) ?? [line[span].Trim('"', '\'')])
             .Where(word => word.Length > 3)
             .Aggregate(message, (text, word) => text.Replace(word, Secrets.Hidden, StringComparison.Ordinal));
 
@@ -43,7 +43,7 @@ internal static partial class RuleSecrets
         var values = words.Skip(1).SkipWhile(word => word.Value is "-i" or "-M").ToArray();
         if (values is [] or [{ Value: "-f" }, _])
             return [];
-        var (fetch, name) = RuleWords.Call(words[0].Value);
+        var (fetch, name) = RuleTokenizer.SplitCall(words[0].Value);
         if (fetch.StartsWith("url", StringComparison.Ordinal) && !onlyKnownSecrets)
         {
             return from value in values
@@ -81,7 +81,7 @@ internal static partial class RuleSecrets
     [GeneratedRegex(@"\.(?:(?<acl>acls\.[^\[]+)|(?<response>response-)?rules)(?:\[\d+\])?\z")]
     private static partial Regex ListPath();
 
-    // As RuleWords splits a line. An unclosed quote extends to the end.
+    // Splits a line as RuleTokenizer does. An unclosed quote extends to the end.
     [GeneratedRegex("""(?:"[^"]*"?|'[^']*'?|[^\s"'])+""")]
     private static partial Regex Word();
 

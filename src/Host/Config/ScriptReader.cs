@@ -4,10 +4,10 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads the steps of a send-expect check; their words are those of HAProxy's <c>tcp-check</c>.</summary>
+/// <summary>Reads the steps of a send-expect check, which use the keywords of HAProxy's <c>tcp-check</c>.</summary>
 internal static class ScriptReader
 {
-    private const string Rule =
+    private const string SyntaxMessage =
         "must be one of: send TEXT, send-binary HEX, expect string TEXT, expect binary HEX, expect rstring REGEX";
 
     public static ImmutableArray<ScriptStep> Read(Section section, bool isRequired)
@@ -22,7 +22,7 @@ internal static class ScriptReader
     {
         var step = Parse(scalar.Text);
         if (step is null)
-            section.Reading.Fail(scalar, Rule);
+            section.Reading.Fail(scalar, SyntaxMessage);
         return step;
     }
 

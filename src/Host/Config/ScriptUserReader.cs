@@ -1,11 +1,11 @@
 namespace HaActors.Host.Config;
 
-/// <summary>Reads whom the programs of a block run as.</summary>
+/// <summary>Reads the user that a block's programs run as.</summary>
 internal static class ScriptUserReader
 {
     public const string Key = "script-user";
 
-    /// <returns>ACCOUNT or ACCOUNT:GROUP; empty: neither the block nor the node says.</returns>
+    /// <returns>ACCOUNT or ACCOUNT:GROUP; empty if neither the block nor the node sets one.</returns>
     public static string Read(Section section)
     {
         if (section.Scalar(Key) is not { Text.Length: > 0 } user)

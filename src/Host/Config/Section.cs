@@ -5,34 +5,34 @@ using System.Text.RegularExpressions;
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// Reads the keys of one block. A key that the block lacks comes from the first of its fallbacks that has it. A bad value is
-/// recorded and a harmless value returned, so that one pass finds every error. A key that nobody read by the time of
-/// <see cref="RejectUnknown"/> is an error, so what is read is what is known.
+/// Reads the keys of one block. A missing key comes from the first fallback that has it. An invalid value is recorded and replaced by a
+/// harmless one, so that one pass finds every error. <see cref="RejectUnknown"/> reports every key that was not read, so reading a key is
+/// what declares it.
 /// </summary>
-internal sealed class Section(ConfigReading reading, ConfigObject block, params ConfigObject?[] fallbacks)
+internal sealed class Section(ConfigReadContext reading, ConfigObject block, params ConfigObject?[] fallbacks)
 {
     private readonly List<string> _read = [];
 
-    public ConfigReading Reading => reading;
+    public ConfigReadContext Reading => reading;
 
     public string Path => block.Path;
 
     public string Source => block.Source;
 
-    /// <summary>The keys that were asked for, with what was found.</summary>
-    public IEnumerable<(string Path, ConfigValue? Value)> Asked => _read.Select(key => (PathOf(key), ValueOf(key)));
+    /// <summary>The keys that were read, with their values.</summary>
+    public IEnumerable<(string Path, ConfigValue? Value)> Lookups => _read.Select(key => (PathOf(key), ValueOf(key)));
 
-    /// <summary>Finds a value without judging it; null: neither here nor in a fallback.</summary>
+    /// <summary>Finds a value without validating it. Returns null if neither the block nor a fallback has it.</summary>
     public ConfigValue? Find(string key)
     {
         if (_read.Count == 0)
-            reading.NoteRead(this);
+            reading.RegisterSection(this);
         if (!_read.Contains(key))
             _read.Add(key);
         return ValueOf(key);
     }
 
-    /// <summary>The value if the block itself gives it, fallbacks aside.</summary>
+    /// <summary>The value set in the block itself, ignoring fallbacks.</summary>
     public ConfigValue? Own(string key) => block.Find(key);
 
     public ConfigObject? Block(string key)
@@ -43,17 +43,17 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
         return value as ConfigObject;
     }
 
-    /// <summary>A block inside this one, with the blocks of that name inside the fallbacks as its fallbacks.</summary>
+    /// <summary>A child block. Its fallbacks are the child blocks of the same name in this section's fallbacks.</summary>
     public Section Sub(string key) => new(
         reading,
         Block(key) is { } own && own == block.Find(key) ? own : new ConfigObject(PathOf(key), block.Source, []),
         [.. fallbacks.Select(f => f?.Find(key) as ConfigObject)]);
 
-    /// <summary>An entry that takes from this section, its defaults, what it lacks.</summary>
-    public Section DefaultsFor(ConfigObject entry) => Below(entry, []);
+    /// <summary>Returns a section for an entry that uses this section as its defaults.</summary>
+    public Section DefaultsFor(ConfigObject entry) => AsFallbackFor(entry, []);
 
-    /// <summary>This section, with another for what it lacks.</summary>
-    public Section Over(Section other) => other.Below(block, fallbacks);
+    /// <summary>Returns this section with another one as an additional fallback.</summary>
+    public Section WithFallback(Section other) => other.AsFallbackFor(block, fallbacks);
 
     /// <summary>The entries of a block whose keys are names that the operator chose.</summary>
     public IEnumerable<KeyValuePair<string, ConfigObject>> Entries(string key)
@@ -87,12 +87,12 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
 
     public string Text(string key) => Scalar(key)?.Text ?? "";
 
-    /// <summary>A text of a form.</summary>
-    public string Matching(string key, Regex form, string rule)
+    /// <summary>Reads a string that must match a pattern.</summary>
+    public string Matching(string key, Regex pattern, string rule)
     {
         if (Scalar(key) is not { } scalar)
             return "";
-        if (!form.IsMatch(scalar.Text))
+        if (!pattern.IsMatch(scalar.Text))
             reading.Fail(scalar, rule);
         return scalar.Text;
     }
@@ -114,15 +114,15 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
 
     public TimeSpan Duration(string key, TimeSpan min, TimeSpan max) => Scalar(key) is { } scalar ? Duration(scalar, min, max) : min;
 
-    public TimeSpan Duration(ConfigScalar scalar, TimeSpan min, TimeSpan max, string orWord = "")
+    public TimeSpan Duration(ConfigScalar scalar, TimeSpan min, TimeSpan max, string messageSuffix = "")
     {
         if (Durations.TryParse(scalar.Text, out var duration) && duration >= min && duration <= max)
             return duration;
-        reading.Fail(scalar, $"must be a duration with a unit, {Durations.Format(min)}-{Durations.Format(max)}{orWord}");
+        reading.Fail(scalar, $"must be a duration with a unit, {Durations.Format(min)}-{Durations.Format(max)}{messageSuffix}");
         return min;
     }
 
-    /// <summary>One of a set of words.</summary>
+    /// <summary>Reads one of a set of keywords.</summary>
     public T Choice<T>(string key, IReadOnlyDictionary<string, T> words) where T : struct
     {
         if (Scalar(key) is not { } scalar)
@@ -151,7 +151,7 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
         }
     }
 
-    /// <summary>Records every key of the block that has not been read, without its value: it may be a misspelt password.</summary>
+    /// <summary>Reports every key that was not read. Omits the value, because the key may be a misspelled password key.</summary>
     public void RejectUnknown()
     {
         foreach (var (key, value) in block.Fields.Where(f => !_read.Contains(f.Key)))
@@ -160,7 +160,7 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
             if (key.Split([' ', '\t'], 2) is [var first, _])
                 reading.Fail($"{PathOf(first)} ...", null, "unknown key; a key has no spaces: write '=' before the value", value.Source);
             else
-                reading.Fail(value.Path, null, UnknownRule(key), value.Source);
+                reading.Fail(value.Path, null, UnknownKeyMessage(key), value.Source);
         }
     }
 
@@ -182,11 +182,11 @@ internal sealed class Section(ConfigReading reading, ConfigObject block, params 
         return found;
     }
 
-    private Section Below(ConfigObject first, ConfigObject?[] second) => new(reading, first, [.. second, block, .. fallbacks]);
+    private Section AsFallbackFor(ConfigObject first, ConfigObject?[] second) => new(reading, first, [.. second, block, .. fallbacks]);
 
     private string PathOf(string key) => block.Path.Length == 0 ? key : $"{block.Path}.{key}";
 
-    private string UnknownRule(string key)
+    private string UnknownKeyMessage(string key)
     {
         var known = _read.Order(StringComparer.Ordinal);
         return Names.Nearest(key, known) is not { } nearest ? $"unknown key; known here: {string.Join(", ", known)}" : $"unknown key; did you mean {nearest}?";

@@ -4,12 +4,12 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads the keys of a server that concern its health beside the backend's check.</summary>
+/// <summary>Reads a server's health settings other than the check itself.</summary>
 internal static partial class ServerHealthReader
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MinDuration = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromHours(1);
 
     private static readonly Dictionary<string, bool> MarkedDown = new() { ["none"] = false, ["shutdown-sessions"] = true };
 
@@ -26,11 +26,11 @@ internal static partial class ServerHealthReader
     {
         var port = section.Integer("agent-port", 0, 65535);
         var host = section.Matching("agent-addr", Host(), "must be an address or a host name");
-        var agent = new AgentSettings(host.Length == 0 ? null : host, port, section.Duration("agent-inter", Shortest, Longest), section.Text("agent-send"));
+        var agent = new AgentSettings(host.Length == 0 ? null : host, port, section.Duration("agent-inter", MinDuration, MaxDuration), section.Text("agent-send"));
         return new ServerHealthSettings(
             port == 0 ? null : agent,
             Track(section),
-            section.Duration("slowstart", TimeSpan.Zero, Longest),
+            section.Duration("slowstart", TimeSpan.Zero, MaxDuration),
             section.Choice("on-marked-down", MarkedDown))
         {
             InitState = section.Choice("init-state", InitStates),

@@ -2,14 +2,14 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads the <c>tls</c> block of a backend and the files that it names.</summary>
+/// <summary>Reads a backend's <c>tls</c> block and the files that it refers to.</summary>
 internal static class ServerTlsReader
 {
-    /// <summary>Null: the servers are spoken to without TLS.</summary>
+    /// <summary>Returns null if connections to the servers do not use TLS.</summary>
     public static TlsServerSettings? Read(Section section)
     {
         var isEnabled = section.Flag("enabled");
-        var trust = TlsReader.Trust(section);
+        var trust = TlsReader.ReadVerification(section);
         var certificate = section.Scalar("certificate");
         var crlFile = ClientAuthReader.CrlFile(section, "crl-file");
         if (crlFile is not null && isEnabled && !trust.Verify)
@@ -21,7 +21,7 @@ internal static class ServerTlsReader
             Certificate = certificate is { Text.Length: > 0 } ? BindTlsReader.Certificate(section.Reading, certificate) : null,
             Algorithms = TlsAlgorithmReader.Read(section),
             CrlFile = crlFile,
-            CaFingerprint = (isEnabled && trust.CaFile is not null ? Fingerprint(section) : "") + section.Reading.ContentOf(crlFile),
+            CaFingerprint = (isEnabled && trust.CaFile is not null ? Fingerprint(section) : "") + section.Reading.FingerprintOf(crlFile),
         };
         section.RejectUnknown();
         return isEnabled ? settings : null;
@@ -31,7 +31,7 @@ internal static class ServerTlsReader
     {
         var file = section.Scalar("ca-file")!;
         var fingerprint = BindTlsReader.Fingerprint(PemFile.Text(section.Reading, file) ?? "");
-        section.Reading.NoteContent(file.Path, fingerprint, file.Text);
+        section.Reading.RecordFingerprint(file.Path, fingerprint, file.Text);
         return fingerprint;
     }
 }

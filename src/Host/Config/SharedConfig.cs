@@ -36,7 +36,7 @@ internal static partial class SharedConfig
     public static ConfigFingerprint FingerprintOf(IEnumerable<WrittenValue> written, ServiceSettings settings, ImmutableArray<string> localKeys)
     {
         var local = AlwaysLocal.Concat(localKeys).Select(key => key.Split('.')).ToArray();
-        var orders = ConfigChanges.Orders(settings).Where(block => block.Names.Skip(1).Any())
+        var orders = ConfigChanges.OrderedBlocks(settings).Where(block => block.Names.Skip(1).Any())
             .Select(block => new WrittenValue($"{block.Path}.(order)", string.Join(' ', block.Names), ""));
         var values = written.Concat(orders).Where(value => !IsLocal(KeyOf(value), local)).ToList();
         var digests = values.Zip(Secrets.Hide(values), (value, shown) => (Value: value, IsSecret: value.Value != shown.Value))

@@ -14,8 +14,8 @@ internal static class Subnets
         && Network(network.Address, network.Length) == Network(address, network.Length);
 
     /// <summary>
-    /// Whether it is an address of its network that no host may have: of IPv4 the first and the last one, where /31 and /32 have none
-    /// (RFC 3021); of IPv6 the first one, which all routers share (RFC 4291 section 2.6.1), where /127 and /128 have none (RFC 6164).
+    /// True for an address that is reserved in its network. For IPv4 these are the first and last, except in /31 and /32 (RFC 3021). For
+    /// IPv6 it is the first, which all routers share (RFC 4291 section 2.6.1), except in /127 and /128 (RFC 6164).
     /// </summary>
     public static bool IsNetworkOrBroadcast(IpPrefix prefix)
     {
@@ -25,23 +25,23 @@ internal static class Subnets
     }
 
     /// <summary>
-    /// Whether a host can have it: not 0/8, 127/8, 224/4 or above (RFC 6890); of IPv6 not :: and ::1, multicast, or a form of an IPv4
-    /// address (RFC 4291 sections 2.5 and 2.7).
+    /// Whether a host can have the address. Excludes 0/8, 127/8, and 224/4 and above (RFC 6890). For IPv6, excludes ::, ::1, multicast and
+    /// embedded IPv4 addresses (RFC 4291 sections 2.5 and 2.7).
     /// </summary>
     public static bool IsHostAddress(IPAddress address) => IsV6(address)
         ? !address.IsIPv6Multicast && Bits(address) >> 32 != 0 && Bits(address) >> 32 != 0xffff
         : address.GetAddressBytes()[0] is > 0 and < 224 and not 127;
 
-    /// <summary>Whether its network has no other address: /32, or /128 of IPv6.</summary>
-    public static bool IsAlone(IpPrefix prefix) => prefix.Length == Size(prefix.Address);
+    /// <summary>True for /32, or /128 in IPv6.</summary>
+    public static bool IsHostPrefix(IpPrefix prefix) => prefix.Length == Size(prefix.Address);
 
-    /// <summary>An address as a network of its own.</summary>
-    public static IpPrefix Alone(IPAddress address) => new(address, Size(address));
+    /// <summary>The address as a /32 or /128 prefix.</summary>
+    public static IpPrefix HostPrefix(IPAddress address) => new(address, Size(address));
 
     public static bool IsV6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
 
-    /// <summary>Networks for a sentence about an address.</summary>
-    public static string Listed(IEnumerable<IpPrefix> networks, IPAddress address)
+    /// <summary>Formats networks for an error message about an address.</summary>
+    public static string FormatList(IEnumerable<IpPrefix> networks, IPAddress address)
     {
         var text = string.Join(", ", networks);
         return text.Length > 0 ? text : IsV6(address) ? "no IPv6 address" : "no IPv4 address";

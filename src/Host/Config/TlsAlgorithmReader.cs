@@ -33,7 +33,7 @@ internal static class TlsAlgorithmReader
         var items = section.List(key);
         var list = string.Join(':', items.SelectMany(item => Split(item.Text)));
         // The defaults need no check, so a node without TLS never loads OpenSSL.
-        if (list.Length == 0 || ReferenceConf.Gives(section.Find(key)))
+        if (list.Length == 0 || ReferenceConf.IsDefault(section.Find(key)))
             return list;
         var unknown = (from item in items from name in Split(item.Text) where !IsKnown(key, name) select (Item: item, Name: name))
             .ToArray();

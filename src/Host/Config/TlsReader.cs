@@ -5,25 +5,25 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads the keys of a <c>check</c> block that say how it speaks TLS.</summary>
+/// <summary>Reads the TLS keys of a <c>check</c> block.</summary>
 internal static partial class TlsReader
 {
-    private static readonly TimeSpan LongestWarning = TimeSpan.FromDays(365);
+    private static readonly TimeSpan MaxExpiryWarning = TimeSpan.FromDays(365);
 
-    // Several times the bundle of all public authorities; a device file has no end.
-    private const int LargestFile = 1024 * 1024;
+    // Several times the size of the public CA bundle. A device file may be endless.
+    private const int MaxFileSize = 1024 * 1024;
 
-    // HAProxy's words for `verify` of a server.
+    // HAProxy's values for `verify` on a server line.
     private static readonly Dictionary<string, bool> Verify = new() { ["required"] = true, ["none"] = false };
 
     public static TlsSettings Read(Section section)
     {
-        var (sni, verify, ca) = Trust(section);
-        return new TlsSettings(sni, verify, ca, section.Duration("expiry-warning", TimeSpan.Zero, LongestWarning));
+        var (sni, verify, ca) = ReadVerification(section);
+        return new TlsSettings(sni, verify, ca, section.Duration("expiry-warning", TimeSpan.Zero, MaxExpiryWarning));
     }
 
-    /// <summary>Who must be at the other end.</summary>
-    public static (string? Sni, bool Verify, string? CaFile) Trust(Section section)
+    /// <summary>Reads how the server's certificate is verified.</summary>
+    public static (string? Sni, bool Verify, string? CaFile) ReadVerification(Section section)
     {
         var sni = section.Scalar("sni");
         if (sni is not null && !Name().IsMatch(sni.Text))
@@ -37,11 +37,11 @@ internal static partial class TlsReader
             return null;
         try
         {
-            var authorities = new X509Certificate2Collection();
-            var text = new char[LargestFile];
+            var caCertificates = new X509Certificate2Collection();
+            var text = new char[MaxFileSize];
             using var reader = File.OpenText(file.Text);
-            authorities.ImportFromPem(text.AsSpan(0, reader.ReadBlock(text)));
-            if (authorities.Count == 0)
+            caCertificates.ImportFromPem(text.AsSpan(0, reader.ReadBlock(text)));
+            if (caCertificates.Count == 0)
                 section.Reading.Fail(file, "must hold at least one certificate in PEM form");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)

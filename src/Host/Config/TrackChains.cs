@@ -3,12 +3,14 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Follows <c>track</c> from server to server, as the one that is tracked may track another in its turn.</summary>
+/// <summary>Resolves <c>track</c> transitively, because a tracked server may track another.</summary>
 internal static class TrackChains
 {
-    /// <summary>The same backends, with all that each server follows instead of the one that its block names. A circle ends where it would begin
-    /// again, at a server without a check.</summary>
-    public static ImmutableArray<BackendSettings> Follow(ImmutableArray<BackendSettings> backends)
+    /// <summary>
+    /// Returns the backends with each server's full chain of tracked servers. A cycle ends just before it repeats, at a server without a
+    /// check.
+    /// </summary>
+    public static ImmutableArray<BackendSettings> Resolve(ImmutableArray<BackendSettings> backends)
     {
         var next = (from backend in backends
                     from server in backend.Servers
@@ -17,9 +19,9 @@ internal static class TrackChains
             .DistinctBy(pair => pair.Tracker) // Validation reports duplicate names later.
             .ToDictionary(pair => pair.Tracker, pair => pair.Tracked);
         var disabled = (from backend in backends from server in backend.Servers where server.Disabled select new ServerName(backend.Name, server.Name)).ToHashSet();
-        return [.. backends.Select(backend => backend with { Servers = [.. backend.Servers.Select(Followed)] })];
+        return [.. backends.Select(backend => backend with { Servers = [.. backend.Servers.Select(WithChain)] })];
 
-        ServerSettings Followed(ServerSettings server)
+        ServerSettings WithChain(ServerSettings server)
         {
             if (server.Health.Track.IsEmpty)
                 return server;

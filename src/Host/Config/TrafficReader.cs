@@ -6,7 +6,7 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads <c>ha.frontends</c> and <c>ha.backends</c> over their defaults.</summary>
+/// <summary>Reads <c>ha.frontends</c> and <c>ha.backends</c>, with their defaults.</summary>
 internal static class TrafficReader
 {
     private enum FrontendMode
@@ -23,8 +23,7 @@ internal static class TrafficReader
         ["kernel"] = FrontendMode.Kernel,
     };
 
-    // Before an endpoint that takes datagrams.
-    private const string Udp = "udp ";
+    private const string UdpPrefix = "udp ";
 
     private static readonly Dictionary<string, Redispatch> Redispatches = new()
     {
@@ -43,17 +42,17 @@ internal static class TrafficReader
     };
 
     // HAProxy: hash-balance-factor 0, or 101 and more.
-    private const int LowestBalanceFactor = 101;
+    private const int MinBalanceFactor = 101;
 
-    private static readonly TimeSpan ShortestTimeout = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan LongestTimeout = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(24);
 
     public static ImmutableArray<FrontendSettings> ReadFrontends(Section ha)
     {
         var defaults = ha.Sub("frontend-defaults");
         var blank = new FrontendSettings("", [], "", 1, new TrafficTimeouts(default, default, default));
-        Common(defaults, blank);
+        ReadCommon(defaults, blank);
         defaults.RejectUnknown();
         return [.. ha.Entries("frontends").Select(entry => ReadFrontend(entry.Key, defaults.DefaultsFor(entry.Value), blank))];
     }
@@ -63,11 +62,11 @@ internal static class TrafficReader
         var defaults = ha.Sub("backend-defaults");
         var serverDefaults = ha.Sub("server-defaults");
         var checkDefaults = ha.Sub("check-defaults");
-        Common(defaults, "", null, []);
+        ReadCommon(defaults, "", null, []);
         defaults.Flag("disabled");
         HttpReader.Backend(defaults);
         ServerTlsReader.Read(defaults.Sub("tls"));
-        ServerCommon(serverDefaults, new ServerSettings("", "", 0, 0, false));
+        ReadServerCommon(serverDefaults, new ServerSettings("", "", 0, 0, false));
         CheckReader.Read(checkDefaults, areDefaults: true);
         foreach (var section in new[] { defaults, serverDefaults, checkDefaults })
             section.RejectUnknown();
@@ -85,10 +84,10 @@ internal static class TrafficReader
         var texts = section.List("bind");
         foreach (var text in texts)
         {
-            var isUdp = text.Text.StartsWith(Udp, StringComparison.Ordinal);
+            var isUdp = text.Text.StartsWith(UdpPrefix, StringComparison.Ordinal);
             if (isUdp && !isKernel)
                 section.Reading.Fail(text, "needs mode = kernel: the proxy carries no datagrams");
-            else if (Endpoints.BindsOf(isUdp ? text.Text[Udp.Length..] : text.Text) is { IsEmpty: false } endpoints)
+            else if (Endpoints.BindsOf(isUdp ? text.Text[UdpPrefix.Length..] : text.Text) is { IsEmpty: false } endpoints)
                 (isUdp ? udpBinds : binds).AddRange(endpoints);
             else
                 section.Reading.Fail(text, "must be \"*:PORT\", \"ADDRESS:PORT\" or \"[IPV6-ADDRESS]:PORT\", in quotes, with a port 1-65535 or 1000 at most as FIRST-LAST");
@@ -96,14 +95,14 @@ internal static class TrafficReader
 
         if (texts.Length == 0 && section.Find("bind") is ConfigList empty)
             section.Reading.Fail(empty, "must name at least one endpoint");
-        var frontend = Common(section, blank with { Name = name, Binds = binds.ToImmutable(), Kernel = isKernel ? new KernelSettings(udpBinds.ToImmutable()) : null });
-        // Rules may answer everything, or choose a backend for all that is served.
+        var frontend = ReadCommon(section, blank with { Name = name, Binds = binds.ToImmutable(), Kernel = isKernel ? new KernelSettings(udpBinds.ToImmutable()) : null });
+        // In mode http the backend is optional: rules may respond to every request, or select all backends.
         frontend = frontend with { Backend = frontend.Http is not null && section.Find("backend") is null ? "" : section.Text("backend") };
         section.RejectUnknown();
         return frontend;
     }
 
-    private static FrontendSettings Common(Section section, FrontendSettings frontend)
+    private static FrontendSettings ReadCommon(Section section, FrontendSettings frontend)
     {
         var acls = new AclReader(section);
         var http = HttpReader.Frontend(section, acls, section.Choice("mode", Modes) == FrontendMode.Http);
@@ -116,19 +115,19 @@ internal static class TrafficReader
             ConnectionRules = RuleReader.Read(section, "connection-rules", acls, http is null ? RuleKind.Connection : RuleKind.HttpConnection),
             Limits = LimitReader.Read(section, acls, http is not null),
             GreetingDelay = GreetingDelay(section, http is not null),
-            InspectTimeout = section.Duration("inspect-timeout", ShortestTimeout, LongestTimeout),
+            InspectTimeout = section.Duration("inspect-timeout", MinTimeout, MaxTimeout),
             DeferAccept = section.Flag("defer-accept"),
-            KeepsAlive = section.Flag("tcpka"),
+            TcpKeepAlive = section.Flag("tcpka"),
             Log = section.Flag("log"),
             LogFormat = FormatOf(section),
             Disabled = section.Flag("disabled"),
             MaxConnections = section.Integer("maxconn", 1, 1_000_000),
             Timeouts = new TrafficTimeouts(
-                section.Duration("timeout-connect", ShortestTimeout, LongestTimeout),
-                section.Duration("timeout-client", ShortestTimeout, LongestTimeout),
-                section.Duration("timeout-server", ShortestTimeout, LongestTimeout))
+                section.Duration("timeout-connect", MinTimeout, MaxTimeout),
+                section.Duration("timeout-client", MinTimeout, MaxTimeout),
+                section.Duration("timeout-server", MinTimeout, MaxTimeout))
             {
-                Tunnel = section.Duration("timeout-tunnel", TimeSpan.Zero, LongestTimeout),
+                Tunnel = section.Duration("timeout-tunnel", TimeSpan.Zero, MaxTimeout),
             },
         };
     }
@@ -174,8 +173,8 @@ internal static class TrafficReader
     {
         var trust = section.Sub("tls");
         var tls = ServerTlsReader.Read(trust);
-        // Checks meet the same certificates as the traffic.
-        var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.Over(checkDefaults));
+        // Checks inherit the backend's TLS settings, because they see the same certificates as the traffic.
+        var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults));
         var servers = section.Entries("servers")
             .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults)).ToImmutableArray();
         var http = HttpReader.Backend(section);
@@ -183,16 +182,16 @@ internal static class TrafficReader
             section.Reading.Fail($"{section.Path}.servers", null, "must have at least one server, unless rules or error-files answer", section.Source);
         if (section.Flag("disabled"))
             servers = [.. servers.Select(server => server with { Disabled = true })];
-        var backend = Common(section, name, check, servers) with
+        var backend = ReadCommon(section, name, check, servers) with
         {
             Http = http,
-            Tls = tls is { Protocols.IsEmpty: true } && http.SpeaksHttp2 ? tls with { Protocols = ["h2"] } : tls,
+            Tls = tls is { Protocols.IsEmpty: true } && http.UsesHttp2 ? tls with { Protocols = ["h2"] } : tls,
         };
         section.RejectUnknown();
         return backend;
     }
 
-    /// <summary>The check of a section, if it has one, and what a check within takes from it.</summary>
+    /// <summary>Reads a section's check, if any, and returns the defaults for checks nested in the section.</summary>
     private static (CheckSettings? Check, Section DefaultsWithin) ReadCheck(Section section, Section defaults)
     {
         if (section.Block("check") is not { } block)
@@ -203,7 +202,7 @@ internal static class TrafficReader
         return (check, checkSection);
     }
 
-    private static BackendSettings Common(
+    private static BackendSettings ReadCommon(
         Section section, string name, CheckSettings? check, ImmutableArray<ServerSettings> servers) => new(
         name,
         BalanceReader.Algorithm(section).Algorithm,
@@ -213,9 +212,9 @@ internal static class TrafficReader
         {
             Notify = NotifyReader.Read(section),
             Timeouts = new ServerTimeouts(
-                section.Duration("timeout-connect", TimeSpan.Zero, LongestTimeout),
-                section.Duration("timeout-server", TimeSpan.Zero, LongestTimeout),
-                section.Duration("timeout-tunnel", TimeSpan.Zero, LongestTimeout)),
+                section.Duration("timeout-connect", TimeSpan.Zero, MaxTimeout),
+                section.Duration("timeout-server", TimeSpan.Zero, MaxTimeout),
+                section.Duration("timeout-tunnel", TimeSpan.Zero, MaxTimeout)),
             Balancing = new BalanceSettings
             {
                 AllBackups = section.Flag("all-backups"),
@@ -224,23 +223,23 @@ internal static class TrafficReader
                 HashBalanceFactor = BalanceFactor(section),
                 Retries = section.Integer("retries", 0, 100),
                 SourceClient = section.Flag("source-client"),
-                KeepsAlive = section.Flag("tcpka"),
+                TcpKeepAlive = section.Flag("tcpka"),
                 AbortOnClose = section.Flag("abortonclose"),
                 Stick = BalanceReader.Stick(section),
                 Redispatch = section.Choice("redispatch", Redispatches),
-                QueueTimeout = section.Duration("timeout-queue", ShortestTimeout, LongestTimeout),
+                QueueTimeout = section.Duration("timeout-queue", MinTimeout, MaxTimeout),
             },
         };
 
     private static int BalanceFactor(Section section)
     {
         var factor = section.Integer("hash-balance-factor", 0, 65535);
-        if (factor is > 0 and < LowestBalanceFactor && section.Scalar("hash-balance-factor") is { } scalar)
-            section.Reading.Fail(scalar, $"must be 0, or {LowestBalanceFactor}-65535: no server can stay below the average");
+        if (factor is > 0 and < MinBalanceFactor && section.Scalar("hash-balance-factor") is { } scalar)
+            section.Reading.Fail(scalar, $"must be 0, or {MinBalanceFactor}-65535: no server can stay below the average");
         return factor;
     }
 
-    /// <summary>One server, or with <c>template</c> several that share a name.</summary>
+    /// <summary>Reads one server or, with <c>template</c>, several that share a name prefix.</summary>
     private static IEnumerable<ServerSettings> ReadServers(string name, Section section, Section checkDefaults)
     {
         var count = section.Find("template") is null ? 0 : section.Integer("template", 1, TemplateAssignment.MaxSize);
@@ -249,7 +248,7 @@ internal static class TrafficReader
             section.Reading.Fail(section.Scalar("template")!, "needs an address with a name, which may have several addresses");
         return count == 0
             ? [server]
-            : Enumerable.Range(1, count).Select(place => server with { Name = $"{name}{place}", Place = place, TemplateSize = count });
+            : Enumerable.Range(1, count).Select(number => server with { Name = $"{name}{number}", AddressPosition = number, TemplateSize = count });
     }
 
     private static ServerSettings ReadServer(string name, Section section, Section checkDefaults)
@@ -260,13 +259,13 @@ internal static class TrafficReader
             hostPort = new HostPort(v6.Address.ToString(), v6.Port);
         else if (address is not null && !Endpoints.TryHostPort(address.Text, out hostPort))
             section.Reading.Fail(address, "must be \"HOST:PORT\", in quotes: an IPv4 address, an IPv6 one in brackets or a host name, and a port 1-65535");
-        var server = ServerCommon(section, new ServerSettings(name, hostPort.Host ?? "", hostPort.Port, 0, false));
+        var server = ReadServerCommon(section, new ServerSettings(name, hostPort.Host ?? "", hostPort.Port, 0, false));
         server = server with { Health = server.Health with { Check = ReadCheck(section, checkDefaults).Check } };
         section.RejectUnknown();
         return server;
     }
 
-    private static ServerSettings ServerCommon(Section section, ServerSettings server) => server with
+    private static ServerSettings ReadServerCommon(Section section, ServerSettings server) => server with
     {
         // HAProxy: weight 0-256, 0 takes no new connections.
         Weight = section.Integer("weight", 0, 256),

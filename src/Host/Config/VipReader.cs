@@ -5,10 +5,10 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Host.Config;
 
-/// <summary>Reads <c>ha.vips</c> over <c>ha.vip-defaults</c>.</summary>
+/// <summary>Reads <c>ha.vips</c> with <c>ha.vip-defaults</c> as its defaults.</summary>
 internal static class VipReader
 {
-    /// <summary>Most addresses of one VIP, as for one keepalived VRRP instance in the fixed part of an advert.</summary>
+    /// <summary>Addresses per VIP, the same limit as for the advert of a keepalived VRRP instance.</summary>
     private const int MaxAddresses = 20;
 
     private static readonly Dictionary<string, RedundancyProtocol> Protocols = new()
@@ -34,9 +34,9 @@ internal static class VipReader
     public static ImmutableArray<VipSettings> Read(Section ha, string nodeInterface, string nodeName)
     {
         var defaults = ha.Sub("vip-defaults");
-        Common(defaults, new VipSettings("", 0, [], nodeInterface, default, default, false, default, null, [], 1, [], new GarpSettings(0, default, default)));
+        ReadCommon(defaults, new VipSettings("", 0, [], nodeInterface, default, default, false, default, null, [], 1, [], new GarpSettings(0, default, default)));
         defaults.RejectUnknown();
-        return AdvertIntervals.Spread(
+        return AdvertIntervals.ScaleForVipCount(
         [
             .. ha.Entries("vips")
                 .Select(entry => ReadVip(entry.Key, defaults.DefaultsFor(entry.Value), nodeInterface, nodeName))
@@ -61,21 +61,21 @@ internal static class VipReader
             [],
             new GarpSettings(0, default, default));
         var isOwned = section.Find("address-owner") is not null && section.Flag("address-owner");
-        vip = Common(section, vip);
+        vip = ReadCommon(section, vip);
         vip = vip with { AddressOwner = isOwned, IsAddressOwner = isOwned && vip.Home == nodeName };
         vip = WithLink(section, vip);
         section.RejectUnknown();
         return vip;
     }
 
-    private static VipSettings Common(Section section, VipSettings vip)
+    private static VipSettings ReadCommon(Section section, VipSettings vip)
     {
         var protocol = section.Choice("protocol", Protocols);
-        return Rest(section, vip) with
+        return ReadProtocolIndependent(section, vip) with
         {
             Protocol = protocol,
             AdvertInterval = AdvertIntervals.Read(section, protocol),
-            CalmInterval = AdvertIntervals.ReadCalm(section, protocol),
+            ThrottledInterval = AdvertIntervals.ReadThrottled(section, protocol),
             Password = Password(section),
             UnicastPeers = Peers(section),
             UnicastMinTtl = (byte)section.Integer("unicast-min-ttl", 1, 255),
@@ -83,7 +83,7 @@ internal static class VipReader
         };
     }
 
-    private static VipSettings Rest(Section section, VipSettings vip) => vip with
+    private static VipSettings ReadProtocolIndependent(Section section, VipSettings vip) => vip with
     {
         Interface = Interface(section, vip.Interface),
         Preempt = section.Flag("preempt"),
@@ -116,11 +116,11 @@ internal static class VipReader
 
     private static VirtualMacSettings? VirtualMac(Section section)
     {
-        var (isWanted, isFromOwn) = (section.Flag("virtual-mac"), section.Flag("virtual-mac-xmit-base"));
-        return isWanted ? new VirtualMacSettings("", isFromOwn) : null;
+        var (isEnabled, xmitBase) = (section.Flag("virtual-mac"), section.Flag("virtual-mac-xmit-base"));
+        return isEnabled ? new VirtualMacSettings("", xmitBase) : null;
     }
 
-    /// <summary>Names the link of a virtual MAC, as keepalived does unless it is told.</summary>
+    /// <summary>Sets the name of the virtual MAC's interface. The default is the same as keepalived's.</summary>
     private static VipSettings WithLink(Section section, VipSettings vip)
     {
         var given = section.Find("virtual-mac-interface") is null ? null : section.Scalar("virtual-mac-interface");
@@ -128,8 +128,8 @@ internal static class VipReader
             section.Reading.Fail(given, Names.InterfaceRule);
         if (vip.VirtualMac is { } virtualMac)
             return vip with { VirtualMac = virtualMac with { Link = given?.Text ?? $"{(vip.Protocol == RedundancyProtocol.Carp ? "carp" : "vrrp")}{(vip.IsV6 ? "6" : "")}.{vip.Id}" } };
-        foreach (var needless in new[] { given, section.Own("virtual-mac-xmit-base") as ConfigScalar }.OfType<ConfigScalar>())
-            section.Reading.Fail(needless, "needs virtual-mac = true");
+        foreach (var unused in new[] { given, section.Own("virtual-mac-xmit-base") as ConfigScalar }.OfType<ConfigScalar>())
+            section.Reading.Fail(unused, "needs virtual-mac = true");
         return vip;
     }
 
@@ -143,13 +143,16 @@ internal static class VipReader
         return scalar.Text;
     }
 
-    /// <summary>The longest fits CARP; what else the protocol asks for is a rule between keys, as one of vip-defaults may serve some VIPs only.</summary>
+    /// <summary>
+    /// Checks only CARP's limit, which is the longest. The validator checks the protocol's own limits, because a password in vip-defaults
+    /// may apply to only some VIPs.
+    /// </summary>
     private static Password? Password(Section section)
     {
         if (section.Scalar("password") is not { Text.Length: > 0 } scalar)
             return null;
-        if (scalar.Text.Length > CarpKey.LongestPassword || scalar.Text.Any(c => c is < ' ' or > '~'))
-            section.Reading.Fail(scalar.Path, scalar.Text, $"must be 1-{CarpKey.LongestPassword} characters of ASCII", scalar.Source);
+        if (scalar.Text.Length > CarpKey.MaxPasswordLength || scalar.Text.Any(c => c is < ' ' or > '~'))
+            section.Reading.Fail(scalar.Path, scalar.Text, $"must be 1-{CarpKey.MaxPasswordLength} characters of ASCII", scalar.Source);
         return new Password(scalar.Text);
     }
 

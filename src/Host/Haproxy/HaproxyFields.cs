@@ -7,22 +7,22 @@ namespace HaActors.Host.Haproxy;
 /// <summary>Fields in HAProxy's typed and JSON forms (HAProxy management.txt, sections 9.2 and 9.3, "show stat").</summary>
 internal static class HaproxyFields
 {
-    private static readonly Dictionary<char, string> Origins = Letters("M:Metric S:Status K:Key C:Config P:Product");
+    private static readonly Dictionary<char, string> Origins = ParseTagNames("M:Metric S:Status K:Key C:Config P:Product");
 
     private static readonly Dictionary<char, string> Natures =
-        Letters("A:Age a:Avg C:Counter D:Duration G:Gauge L:Limit M:Max m:Min N:Name O:Output R:Rate T:Time");
+        ParseTagNames("A:Age a:Avg C:Counter D:Duration G:Gauge L:Limit M:Max m:Min N:Name O:Output R:Rate T:Time");
 
-    private static readonly Dictionary<char, string> Scopes = Letters("C:Cluster S:Service P:Process Y:System");
+    private static readonly Dictionary<char, string> Scopes = ParseTagNames("C:Cluster S:Service P:Process Y:System");
 
-    /// <summary>The fields that have a value, with their places.</summary>
-    public static IEnumerable<(int Place, HaproxyColumn Column, string Value)> Given(ImmutableArray<HaproxyColumn> columns, ImmutableArray<string> values) =>
+    /// <summary>The fields that have a value, with their positions.</summary>
+    public static IEnumerable<(int Place, HaproxyColumn Column, string Value)> NonEmpty(ImmutableArray<HaproxyColumn> columns, ImmutableArray<string> values) =>
         columns.Select((column, i) => (i, column, values[i])).Where(field => field.Item3.Length > 0 && field.column.Name != "-");
 
-    /// <param name="prefix">What the field belongs to, with a dot behind it; empty: the process.</param>
+    /// <param name="prefix">Identifies the field's object and ends with a dot. Empty for the process.</param>
     public static string Typed(string prefix, (int Place, HaproxyColumn Column, string Value) field) =>
         $"{prefix}{field.Place}.{field.Column.Name}.1:{field.Column.Tag}:{field.Column.Type}:{field.Value}\n";
 
-    /// <param name="owner">What the field belongs to, in order; empty: the process.</param>
+    /// <param name="owner">Ordered properties that identify the field's object. Empty for the process.</param>
     public static Dictionary<string, object> Json((int Place, HaproxyColumn Column, string Value) field, params (string Key, object Value)[] owner)
     {
         var (place, column, value) = field;
@@ -34,5 +34,5 @@ internal static class HaproxyFields
         return json;
     }
 
-    private static Dictionary<char, string> Letters(string words) => words.Split(' ').ToDictionary(word => word[0], word => word[2..]);
+    private static Dictionary<char, string> ParseTagNames(string words) => words.Split(' ').ToDictionary(word => word[0], word => word[2..]);
 }

@@ -6,12 +6,14 @@ using HaActors.Actors.Messages;
 
 namespace HaActors.Host.Haproxy;
 
-/// <summary><c>show info</c>: the node and its process in HAProxy's fields with their numbers, as far as we have them.</summary>
-internal sealed class HaproxyInfo(HaproxySource source)
+/// <summary>
+/// <c>show info</c>: reports the node and its process with HAProxy's field names and numbers. Fields without an equivalent are omitted.
+/// </summary>
+internal sealed class HaproxyInfo(StatsSocketContext source)
 {
     private static readonly DateTime Started = Process.GetCurrentProcess().StartTime;
 
-    public async Task<string> ShowAsync(string[] words, HaproxyTalk talk)
+    public async Task<string> ShowAsync(string[] words, StatsSocketSessionState session)
     {
         var fields = Fields(await source.ReadAsync());
         return words.FirstOrDefault() switch
@@ -41,7 +43,7 @@ internal sealed class HaproxyInfo(HaproxySource source)
         yield return Of(17, "CurrConns", "MGP", frontends.Sum(frontend => frontend.Sessions));
         yield return Of(18, "CumConns", "MCP", frontends.Sum(frontend => frontend.Total));
         yield return Of(19, "CumReq", "MCP", frontends.Sum(frontend => frontend.Requests));
-        // None is set aside: those of splices are made and kept by each event loop.
+        // No pipes are reserved: each event loop creates and keeps its own for splicing.
         yield return Of(23, "Maxpipes", "CLP", 0);
         yield return Of(24, "PipesUsed", "MGP", read.Counters.Pipes);
         yield return Of(26, "ConnRate", "MRP", frontends.Sum(frontend => frontend.Rate));
@@ -55,8 +57,8 @@ internal sealed class HaproxyInfo(HaproxySource source)
         yield return Of(70, "Start_time_sec", "MDP", new DateTimeOffset(Started).ToUnixTimeSeconds());
     }
 
-    private static (int Place, HaproxyColumn Column, string Value) Of(int place, string name, string tag, string value) => (place, new HaproxyColumn(name, tag, "str"), value);
+    private static (int Place, HaproxyColumn Column, string Value) Of(int position, string name, string tag, string value) => (position, new HaproxyColumn(name, tag, "str"), value);
 
-    private static (int Place, HaproxyColumn Column, string Value) Of(int place, string name, string tag, long value) =>
-        (place, new HaproxyColumn(name, tag, value > uint.MaxValue ? "u64" : "u32"), value.ToString(CultureInfo.InvariantCulture));
+    private static (int Place, HaproxyColumn Column, string Value) Of(int position, string name, string tag, long value) =>
+        (position, new HaproxyColumn(name, tag, value > uint.MaxValue ? "u64" : "u32"), value.ToString(CultureInfo.InvariantCulture));
 }

@@ -4,10 +4,10 @@ using HaActors.Actors.Admin;
 
 namespace HaActors.Host.Haproxy;
 
-/// <summary>A line of <c>show servers state</c>, from the line of the same server in the statistics.</summary>
+/// <summary>Formats a line of <c>show servers state</c> from the server's statistics row.</summary>
 internal static class HaproxyServerState
 {
-    // In the order of HAProxy's numbers (include/haproxy/check-t.h), from 5 on; the one without a name is no outcome.
+    // In the order of HAProxy's codes (include/haproxy/check-t.h), starting at 5. The empty entry is not a check result.
     private static readonly ImmutableArray<string> Codes =
         ["SOCKERR", "L4OK", "L4TOUT", "L4CON", "L6OK", "L6TOUT", "L6RSP", "L7TOUT", "L7RSP", "", "L7OK", "L7OKC", "L7STS", "PROCERR", "PROCTOUT", "PROCOK"];
 
@@ -21,12 +21,12 @@ internal static class HaproxyServerState
         // 0 stopped, 2 running, 3 stopping.
         var operational = status switch { "DOWN" or "MAINT" => 0, "NOLB" => 3, _ => 2 };
         var isChecked = line.Of("check_status").Length > 0;
-        // 0 unknown, 2 failed, 3 passed, 4 passed on condition.
+        // 0 unknown, 2 failed, 3 passed, 4 conditionally passed.
         var result = line.Of("check_status") switch { "" or "INI" or "SOCKERR" => 0, "L7OKC" => 4, var code when code.EndsWith("OK", StringComparison.Ordinal) => 3, _ => 2 };
         object[] values =
         [
             line.Of("iid"), line.Of("pxname"), line.Of("sid"), line.Of("svname"), isAddress ? host : "-", operational, details.AdminFlags,
-            line.Of("uweight"), details.InitialWeight, Or(line.Of("lastchg")), check < 0 ? 0 : check + FirstCode, result, Or(line.Of("check_health")),
+            line.Of("uweight"), details.InitialWeight, OrZero(line.Of("lastchg")), check < 0 ? 0 : check + FirstCode, result, OrZero(line.Of("check_health")),
             // Configured and enabled.
             isChecked ? 6 : 0, 0, 0, 0, isAddress ? "-" : host, port, "-", 0, 0, "-", "-", 0,
         ];
@@ -37,5 +37,5 @@ internal static class HaproxyServerState
     public static (string Host, string Port) Split(string address) =>
         address.LastIndexOf(':') is var colon and >= 0 ? (address[..colon].Trim('[', ']'), address[(colon + 1)..]) : (address, "0");
 
-    private static string Or(string value) => value.Length == 0 ? "0" : value;
+    private static string OrZero(string value) => value.Length == 0 ? "0" : value;
 }

@@ -5,15 +5,15 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Http;
 
-/// <summary>The certificate of the status pages, read anew when its file has changed. Any thread.</summary>
-/// <param name="files">Read and judged before, so they are good at the start.</param>
+/// <summary>The certificate of the status pages, reloaded when its file changes. Thread-safe.</summary>
+/// <param name="files">Already validated, so the files are usable at startup.</param>
 internal sealed class PageCertificate(TlsCertificate files)
 {
     private readonly Lock _lock = new();
-    private DateTime _written;
+    private DateTime _lastWriteTime;
     private SslServerAuthenticationOptions? _options;
 
-    /// <summary>What to answer a client's next handshake with. A renewed file that cannot be used leaves the former one in force.</summary>
+    /// <summary>The options for the next handshake. If a renewed file is unusable, the previous certificate stays active.</summary>
     public SslServerAuthenticationOptions Options
     {
         get
@@ -21,16 +21,16 @@ internal sealed class PageCertificate(TlsCertificate files)
             lock (_lock)
             {
                 var written = File.GetLastWriteTimeUtc(files.ChainFile);
-                if (_options is not null && written == _written)
+                if (_options is not null && written == _lastWriteTime)
                     return _options;
                 try
                 {
                     _options = Load();
-                    _written = written;
+                    _lastWriteTime = written;
                 }
                 catch (Exception e) when (_options is not null && e is CryptographicException or IOException or UnauthorizedAccessException)
                 {
-                    // Perhaps it is only half written: the next client asks again.
+                    // The file may be partly written. The next handshake retries.
                 }
 
                 return _options!;

@@ -12,7 +12,7 @@ internal static class StatusPage
         + "th,td{padding:.2em .8em;text-align:left;border-bottom:1px solid #8886}";
 
     /// <param name="node">Name of the node that serves the page.</param>
-    /// <param name="tables">A subject with its HTML table, or with the reason why there is none.</param>
+    /// <param name="tables">Each subject with its HTML table or an error message.</param>
     public static string Render(string node, IEnumerable<(string Subject, CommandResult Table)> tables)
     {
         var name = HtmlEncoder.Default.Encode(node);

@@ -15,76 +15,78 @@ using Microsoft.Extensions.Hosting;
 namespace HaActors.Host.Http;
 
 /// <summary>
-/// The node's web pages: <c>/</c> is the live page, <c>/tables</c> shows every table without scripts, <c>/SUBJECT.json</c> what <c>pbm … SUBJECT show -o json</c>
-/// prints, <c>/metrics</c> what Prometheus reads, <c>/alive</c> answers as long as the process does. One per process; it outlives the actor systems, whose
-/// console it is given.
+/// The node's web server. <c>/</c> is the live page, <c>/tables</c> shows all tables without scripts, <c>/SUBJECT.json</c> matches <c>pbm …
+/// SUBJECT show -o json</c>, <c>/metrics</c> is for Prometheus, and <c>/alive</c> responds while the process runs. One instance per
+/// process; it outlives the actor systems and uses the current one's console.
 /// </summary>
 internal sealed class StatusPages : IAsyncDisposable
 {
-    private const string Alive = "/alive";
+    private const string AlivePath = "/alive";
 
-    /// <summary>For the head of a request, once it has begun.</summary>
-    private static readonly TimeSpan HeadLimit = TimeSpan.FromSeconds(5);
+    /// <summary>Measured from the first byte of a request.</summary>
+    private static readonly TimeSpan RequestHeadersTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>If no visitor has come by then. Not only when one does: that may be at a time when the disk or the processors are in trouble.</summary>
+    /// <summary>
+    /// The server starts after this time even without a client, because the first request may come when the disk or CPU is in trouble.
+    /// </summary>
     private static readonly TimeSpan LoadAfter = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
 
-    private static readonly CommandResult NotYet = new(false, "this node is not in service yet");
+    private static readonly CommandResult NotInService = new(false, "this node is not in service yet");
 
     private readonly string _node;
-    private readonly Tally _tally;
+    private readonly EventTally _tally;
     private readonly CancellationTokenSource _stop = new();
-    private readonly PagePort? _port;
+    private readonly PageListener? _port;
     private readonly Task<WebApplication?> _server = Task.FromResult<WebApplication?>(null);
     private volatile NodeConsole? _console;
 
-    /// <param name="settings">Null: no pages.</param>
+    /// <param name="settings">Null turns the pages off.</param>
     /// <param name="node">Name of this node, for the heading.</param>
-    /// <param name="tally">Counts whom they refuse; null: nobody wants to know.</param>
-    /// <exception cref="System.Net.Sockets.SocketException">The endpoint cannot be had.</exception>
-    public StatusPages(StatusPageSettings? settings, string node, Tally? tally = null)
+    /// <param name="tally">Counts rejected requests. May be null.</param>
+    /// <exception cref="System.Net.Sockets.SocketException">The endpoint cannot be bound.</exception>
+    public StatusPages(StatusPageSettings? settings, string node, EventTally? tally = null)
     {
-        (_node, _tally) = (node, tally ?? new Tally());
+        (_node, _tally) = (node, tally ?? new EventTally());
         if (settings is null)
             return;
-        var port = _port = new PagePort(settings.Endpoint);
+        var port = _port = new PageListener(settings.Endpoint);
         Address = new Uri($"{(settings.Certificate is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps)}://{port.Endpoint}");
         var history = new TrafficHistory(() => _console, TimeProvider.System);
-        _ = history.FollowAsync(_stop.Token);
+        _ = history.RunAsync(_stop.Token);
         _server = Task.Run(() => ServeAsync(settings, port, history));
     }
 
-    /// <summary>Who answers; null: the node is not in service yet.</summary>
+    /// <summary>Executes the requests. Null while the node is not in service.</summary>
     public NodeConsole? Console
     {
         set => _console = value;
     }
 
-    /// <summary>Where the pages are, with the port that was given; null: nowhere.</summary>
+    /// <summary>The base URL with the bound port, or null if the pages are off.</summary>
     public Uri? Address { get; }
 
     public async ValueTask DisposeAsync()
     {
-        // Those who look on would have the server wait for them.
+        // End the live streams first, or the server would wait for them.
         await _stop.CancelAsync();
         if (await _server is { } server)
         {
-            using var limit = new CancellationTokenSource(StopLimit);
-            await server.StopAsync(limit.Token);
+            using var timeout = new CancellationTokenSource(StopTimeout);
+            await server.StopAsync(timeout.Token);
             await server.DisposeAsync();
         }
 
         _port?.Dispose();
     }
 
-    /// <returns>Null: the node has stopped before anybody came, or the server cannot run, which was said.</returns>
-    private async Task<WebApplication?> ServeAsync(StatusPageSettings settings, PagePort port, TrafficHistory history)
+    /// <returns>Null if the node stopped before the server started, or if the start failed, which is logged.</returns>
+    private async Task<WebApplication?> ServeAsync(StatusPageSettings settings, PageListener port, TrafficHistory history)
     {
         try
         {
-            await port.AwaitVisitorAsync(LoadAfter, _stop.Token);
+            await port.WaitForClientAsync(LoadAfter, _stop.Token);
             var server = Build(settings, port, history);
             await server.StartAsync();
             return server;
@@ -95,44 +97,45 @@ internal sealed class StatusPages : IAsyncDisposable
         }
         catch (Exception e)
         {
-            // The node may own addresses by now, which matter more.
+            // Keep the node running: it may already own VIPs, which matter more than the pages.
             HostLog.Current.Error("host", $"no pages on {port.Endpoint}: {e.GetBaseException().Message}");
             port.Dispose();
             return null;
         }
     }
 
-    private WebApplication Build(StatusPageSettings settings, PagePort port, TrafficHistory history)
+    private WebApplication Build(StatusPageSettings settings, PageListener port, TrafficHistory history)
     {
-        var visitors = new PageVisitors(_tally);
-        // The other builders obey an appsettings.json in the working directory, and watch every folder below it for one: of a service, the whole machine.
+        var limiter = new PageConnectionLimiter(_tally);
+        // The other builders read appsettings.json from the working directory and watch all folders below it. For a service, that is the
+        // whole file system.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<IHostLifetime, ProcessLifetime>();
         builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.CreateBoundListenSocket = _ => port.Socket).ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.RequestHeadersTimeout = HeadLimit;
+            kestrel.Limits.RequestHeadersTimeout = RequestHeadersTimeout;
             kestrel.Limits.MaxRequestBodySize = 0;
             kestrel.Listen(port.Endpoint, listener =>
             {
-                // Before TLS, whose handshake may be silent, too.
-                listener.Use(next => connection => visitors.AdmitAsync(connection, next));
-                Secure(listener, settings.Certificate);
+                // Runs before TLS, because a client may also stall in the handshake.
+                listener.Use(next => connection => limiter.AdmitAsync(connection, next));
+                ConfigureTls(listener, settings.Certificate);
             });
         });
         builder.WebHost.UseKestrelHttpsConfiguration();
         var app = builder.Build();
-        // A browser that shows a stranger's page has no login to give away.
+        // With logins, no host check is needed: a browser sends no credentials to an attacker's origin.
         Func<HttpContext, RequestDelegate, Task> check = settings.Logins.IsEmpty && settings.Viewers.IsEmpty
-            ? new PageHosts(_node, settings.Hosts, _tally).CheckAsync
-            : new PageLogins(settings.Logins, settings.Viewers, _tally, TimeProvider.System).CheckAsync;
-        app.UseWhen(context => context.Request.Path != Alive, pages => pages.Use(check));
-        app.Use(visitors.AnswerAsync);
-        app.MapGet(Alive, () => Results.Text("alive\n"));
+            ? new HostHeaderFilter(_node, settings.Hosts, _tally).CheckAsync
+            : new PageAuthentication(settings.Logins, settings.Viewers, _tally, TimeProvider.System).CheckAsync;
+        app.UseWhen(context => context.Request.Path != AlivePath, pages => pages.Use(check));
+        app.Use(limiter.TrackRequestAsync);
+        app.MapGet(AlivePath, () => Results.Text("alive\n"));
         app.MapGet("/tables", PageAsync);
         MapLivePage(app, history);
-        // HAProxy's path under any page, and one for those who cannot ask for it.
+        // HAProxy's CSV suffix for any page, and an alternative for clients that cannot request it.
         app.MapGet("/;csv", CsvAsync);
         app.MapGet("/stats;csv", CsvAsync);
         app.MapGet("/haproxy", context => context.Request.QueryString.Value == "?stats;csv" ? CsvAsync(context) : Results.Redirect("/").ExecuteAsync(context));
@@ -144,14 +147,14 @@ internal sealed class StatusPages : IAsyncDisposable
 
     private void MapLivePage(WebApplication app, TrafficHistory history)
     {
-        var guard = new OrderGuard(_node);
+        var guard = new CsrfGuard(_node);
         var stream = new LiveStream(_node, new LiveFeed(() => _console, history, TimeProvider.System), guard, _tally, _stop.Token);
         PageFiles.Map(app, () => _console is not null, PageAsync);
         app.MapGet("/live", stream.SendAsync);
-        new PageOrders(() => _console, guard, _tally).Map(app);
+        new PageCommands(() => _console, guard, _tally).Map(app);
     }
 
-    private static void Secure(ListenOptions listener, TlsCertificate? files)
+    private static void ConfigureTls(ListenOptions listener, TlsCertificate? files)
     {
         if (files is null)
             return;
@@ -168,10 +171,10 @@ internal sealed class StatusPages : IAsyncDisposable
     }
 
     private async Task CsvAsync(HttpContext context) =>
-        await TextAsync(context, _console is { } console ? await console.CsvAsync() : NotYet, "text/plain; charset=utf-8");
+        await TextAsync(context, _console is { } console ? await console.CsvAsync() : NotInService, "text/plain; charset=utf-8");
 
     private async Task MetricsAsync(HttpContext context) =>
-        await TextAsync(context, _console is { } console ? await console.MetricsAsync() : NotYet, PrometheusText.ContentType);
+        await TextAsync(context, _console is { } console ? await console.MetricsAsync() : NotInService, PrometheusText.ContentType);
 
     private static async Task TextAsync(HttpContext context, CommandResult result, string contentType)
     {
@@ -190,9 +193,9 @@ internal sealed class StatusPages : IAsyncDisposable
     }
 
     private Task<CommandResult> ShowAsync(string subject, RowFormat format) =>
-        _console is { } console ? console.ShowAsync(subject, format) : Task.FromResult(NotYet);
+        _console is { } console ? console.ShowAsync(subject, format) : Task.FromResult(NotInService);
 
-    /// <summary>Signals belong to the node; by default the web server would take them for itself.</summary>
+    /// <summary>Keeps the web server from handling process signals, which belong to the node.</summary>
     private sealed class ProcessLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -4,13 +4,13 @@ using HaActors.Host.Config;
 namespace HaActors.Host.Import;
 
 /// <summary>
-/// A block of HOCON in the making: keys in the order in which they were first set. Setting a key again replaces its value. What is set can be
-/// given the line that it comes from; without one, it comes from that of the block around it.
+/// Builds a HOCON block. Keys keep the order in which they were first set, and setting a key again replaces its value. A value can record
+/// its source line; otherwise it has that of the enclosing block.
 /// </summary>
 internal sealed class HoconBlock
 {
-    /// <summary>A block of plain values that is not longer than this is written on one line.</summary>
-    private const int LongestLine = 140;
+    /// <summary>A block of plain values is written on one line if it fits in this length.</summary>
+    private const int MaxLineLength = 140;
 
     private readonly List<Field> _fields = [];
 
@@ -19,15 +19,15 @@ internal sealed class HoconBlock
     /// <summary>Sets a number, a duration, a word or a flag, written without quotes where HOCON allows it.</summary>
     public void Set(string key, string value, Statement? at = null) => Put(key, IsBare(value) ? value : HoconText.Quote(value), at);
 
-    /// <summary>Sets a text, always quoted.</summary>
-    public void Text(string key, string value, Statement? at = null) => Put(key, HoconText.Quote(value), at);
+    /// <summary>Sets a string, which is always quoted.</summary>
+    public void SetQuoted(string key, string value, Statement? at = null) => Put(key, HoconText.Quote(value), at);
 
-    public void List(string key, IEnumerable<string> values, Statement? at = null) =>
+    public void SetList(string key, IEnumerable<string> values, Statement? at = null) =>
         Put(key, values.Select(value => new HoconItem(value, at)).ToList(), at);
 
-    public void List(string key, IEnumerable<HoconItem> items) => Put(key, items.ToList(), null);
+    public void SetList(string key, IEnumerable<HoconItem> items) => Put(key, items.ToList(), null);
 
-    /// <summary>The block of that name, made if it is not there.</summary>
+    /// <summary>Returns the nested block with this name, creating it if necessary.</summary>
     public HoconBlock Block(string key, Statement? at = null)
     {
         if (_fields.Find(field => field.Key == key)?.Value is HoconBlock known)
@@ -37,10 +37,10 @@ internal sealed class HoconBlock
         return block;
     }
 
-    /// <summary>The value of a key as it is written; empty if there is none, or a list or a block.</summary>
+    /// <summary>Returns the value of a key as it will be written; empty if the key is missing or holds a list or block.</summary>
     public string Value(string key) => _fields.Find(field => field.Key == key)?.Value as string ?? "";
 
-    /// <summary>Puts a block that was made elsewhere under that name, if there is one.</summary>
+    /// <summary>Adds an existing block under this name, unless the block is null.</summary>
     public void Add(string key, HoconBlock? block)
     {
         if (block is not null)
@@ -49,15 +49,17 @@ internal sealed class HoconBlock
 
     public IEnumerable<string> Keys => _fields.ConvertAll(one => one.Key);
 
-    /// <summary>The items of a list; none if there is no such list.</summary>
+    /// <summary>Returns the items of a list; empty if there is no such list.</summary>
     public IReadOnlyList<HoconItem> Items(string key) => _fields.Find(field => field.Key == key)?.Value as List<HoconItem> ?? [];
 
     public bool Has(string key) => _fields.Exists(field => field.Key == key);
 
-    /// <summary>Takes out what stands at a path: a value, an item of a list, or the innermost block around a key that is not there.</summary>
-    /// <param name="path">Keys; the last may end with the index of an item.</param>
-    /// <param name="named">Of a list as a whole, only the items go that name this; if none does, the block around the list goes.</param>
-    /// <returns>The path of what is gone, and the line that it came from; null if not even the first key is there.</returns>
+    /// <summary>Removes the value or list item at a path. If the key does not exist, removes the innermost enclosing block.</summary>
+    /// <param name="path">The keys; the last may end with an item index.</param>
+    /// <param name="named">
+    /// If the path is a whole list, selects the item to remove by this word. If no item mentions it, the enclosing block is removed.
+    /// </param>
+    /// <returns>The removed path and its source line; null if not even the first key exists.</returns>
     public (string Path, Statement? At)? Remove(ReadOnlySpan<string> path, string? named)
     {
         var (key, index) = path[0].Split('[') is [var name, var number] ? (name, int.Parse(number.TrimEnd(']'))) : (path[0], -1);
@@ -68,12 +70,12 @@ internal sealed class HoconBlock
         if (found.Value is List<HoconItem> items)
         {
             if (index < 0)
-                index = items.FindIndex(item => item.Names(named));
+                index = items.FindIndex(item => item.Mentions(named));
             if (index < 0)
                 return null;
-            var gone = items[index];
+            var removed = items[index];
             items.RemoveAt(index);
-            return ($"{key}[{index}]", gone.At ?? found.At);
+            return ($"{key}[{index}]", removed.At ?? found.At);
         }
 
         _fields.Remove(found);
@@ -104,7 +106,7 @@ internal sealed class HoconBlock
             text.Append(indent).Append(IsBare(key) ? key : HoconText.Quote(key));
             switch (value)
             {
-                case HoconBlock block when block.OnOneLine() is { } line && indent.Length + key.Length + line.Length < LongestLine:
+                case HoconBlock block when block.TryFormatInline() is { } line && indent.Length + key.Length + line.Length < MaxLineLength:
                     text.Append(' ').Append(line).Append('\n');
                     break;
                 case HoconBlock block:
@@ -112,35 +114,35 @@ internal sealed class HoconBlock
                     block.Write(text, depth + 1);
                     text.Append(indent).Append("}\n");
                     break;
-                case List<HoconItem> items when indent.Length + key.Length + items.Sum(item => item.ToString().Length + 2) > LongestLine:
+                case List<HoconItem> items when indent.Length + key.Length + items.Sum(item => item.ToString().Length + 2) > MaxLineLength:
                     text.Append(" = [\n").AppendJoin("", items.Select(item => $"{indent}  {item}\n")).Append(indent).Append("]\n");
                     break;
                 default:
-                    text.Append(" = ").Append(Shown(value)).Append('\n');
+                    text.Append(" = ").Append(FormatValue(value)).Append('\n');
                     break;
             }
         }
     }
 
-    /// <summary>Null if there is a block inside.</summary>
-    private string? OnOneLine() =>
+    /// <summary>Returns null if the block contains another block.</summary>
+    private string? TryFormatInline() =>
         _fields.Exists(field => field.Value is HoconBlock) ? null
         : IsEmpty ? "{ }"
-        : "{ " + string.Join(", ", _fields.Select(field => $"{field.Key} = {Shown(field.Value)}")) + " }";
+        : "{ " + string.Join(", ", _fields.Select(field => $"{field.Key} = {FormatValue(field.Value)}")) + " }";
 
-    private static string Shown(object value) => value is List<HoconItem> items ? "[" + string.Join(", ", items) + "]" : (string)value;
+    private static string FormatValue(object value) => value is List<HoconItem> items ? "[" + string.Join(", ", items) + "]" : (string)value;
 
     private static bool IsBare(string value) => value.Length > 0 && value.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
-    /// <param name="Value">A text as it is written, a list of items, or a block.</param>
+    /// <param name="Value">A formatted string, a list of items, or a block.</param>
     private sealed record Field(string Key, object Value, Statement? At);
 }
 
-/// <summary>A text in a list, and the line that it comes from if it has one of its own.</summary>
+/// <summary>A list item, with its source line if it has its own.</summary>
 internal sealed record HoconItem(string Value, Statement? At)
 {
-    /// <summary>Whether the text is or contains that word.</summary>
-    public bool Names(string? word) => Value == word || Value.Split(' ').Contains(word);
+    /// <summary>True if the value equals the word or contains it.</summary>
+    public bool Mentions(string? word) => Value == word || Value.Split(' ').Contains(word);
 
     public override string ToString() => HoconText.Quote(Value);
 }

@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace HaActors.Host.Import;
 
-/// <summary>Durations of other programs' files, written as ours.</summary>
+/// <summary>Parses durations in imported files and formats them for HaActors.</summary>
 internal static class ImportDurations
 {
-    // HAProxy configuration manual, section 2.5 "Time format": a bare number counts milliseconds. min is libucl's, in which hfm's file is written.
+    // HAProxy manual, section 2.5 "Time format": a bare number is in milliseconds. The unit "min" comes from libucl, which hfm uses.
     private static readonly (string Unit, double Milliseconds)[] Units =
         [("us", 0.001), ("ms", 1), ("s", 1000), ("m", 60_000), ("min", 60_000), ("h", 3_600_000), ("d", 86_400_000)];
 
-    /// <summary>Reads a number with or without a unit.</summary>
-    /// <param name="bareUnit">Milliseconds that one is where no unit stands: HAProxy 1, keepalived and hfm 1000.</param>
-    /// <returns>Null if it is none.</returns>
-    public static TimeSpan? Read(string text, double bareUnit)
+    /// <summary>Parses a number with an optional unit.</summary>
+    /// <param name="bareUnit">The default unit in milliseconds: 1 for HAProxy, 1000 for keepalived and hfm.</param>
+    /// <returns>Null if the text is not a duration.</returns>
+    public static TimeSpan? TryParse(string text, double bareUnit)
     {
         var digits = text.TrimEnd("abcdefghijklmnopqrstuvwxyz".ToCharArray());
         var unit = text[digits.Length..];
@@ -24,8 +24,10 @@ internal static class ImportDurations
             : null;
     }
 
-    /// <summary>The longest unit that leaves a whole number: 90000 ms are <c>90s</c>. Below a millisecond it is rounded up.</summary>
-    public static string Write(TimeSpan duration)
+    /// <summary>
+    /// Formats with the largest unit that gives a whole number: 90000 ms is <c>90s</c>. Fractions of a millisecond are rounded up.
+    /// </summary>
+    public static string Format(TimeSpan duration)
     {
         var milliseconds = (long)Math.Ceiling(duration.TotalMilliseconds);
         return milliseconds == 0 ? "0s"

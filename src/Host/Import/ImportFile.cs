@@ -2,16 +2,16 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host.Import;
 
-/// <summary>Files of other programs, which take bytes as they come and ask for no encoding.</summary>
+/// <summary>Reads the files of other programs, which treat them as raw bytes and require no particular encoding.</summary>
 internal static class ImportFile
 {
-    private const int LargestFile = 4 * 1024 * 1024;
+    private const int MaxFileSize = 4 * 1024 * 1024;
 
-    /// <exception cref="IOException">It is not there, or too long.</exception>
+    /// <exception cref="IOException">The file is missing or too large.</exception>
     public static string Read(string file)
     {
-        if (new FileInfo(file).Length > LargestFile)
-            throw new IOException($"the file is larger than {LargestFile} bytes");
+        if (new FileInfo(file).Length > MaxFileSize)
+            throw new IOException($"the file is larger than {MaxFileSize} bytes");
         return FileText.Decode(File.ReadAllBytes(file), out _);
     }
 }

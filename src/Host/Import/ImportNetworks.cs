@@ -3,11 +3,11 @@ using System.Numerics;
 
 namespace HaActors.Host.Import;
 
-/// <summary>Networks of other programs' files, which may be written with a mask and with bits behind it.</summary>
+/// <summary>Parses networks in imported files, which may use a netmask and have host bits set.</summary>
 internal static class ImportNetworks
 {
-    /// <summary>The network as ADDRESS/LENGTH, or the address as it is; null if it is neither.</summary>
-    public static string? Read(string text)
+    /// <summary>Returns a network as ADDRESS/LENGTH and an address unchanged; null if the text is neither.</summary>
+    public static string? TryNormalize(string text)
     {
         var parts = text.Split('/');
         if (parts.Length > 2 || !IPAddress.TryParse(parts[0], out var address))

@@ -1,10 +1,10 @@
 namespace HaActors.Host.Import;
 
-/// <summary>Weights of servers: one that names none has 1 in HAProxy and keepalived, and 100 here.</summary>
+/// <summary>The default server weight is 1 in HAProxy and keepalived, but 100 in HaActors.</summary>
 internal static class ImportWeights
 {
-    /// <summary>Where some of a backend's servers have a weight, gives the others 1; where none has, all are alike anyway.</summary>
-    public static void Complete(IEnumerable<HoconBlock> servers)
+    /// <summary>If any server of a backend has a weight, sets the others to 1. If none has, they are equal anyway.</summary>
+    public static void ApplyDefaults(IEnumerable<HoconBlock> servers)
     {
         var all = servers.ToArray();
         if (!Array.Exists(all, server => server.Has("weight")))

@@ -2,24 +2,24 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import;
 
-/// <summary>Commands of other programs' files, which are run here without a shell and by absolute path.</summary>
+/// <summary>Converts imported commands. HaActors runs programs by absolute path and without a shell.</summary>
 internal static class ProgramImport
 {
-    /// <summary>The path of a program and its arguments that do what a command line does.</summary>
-    /// <param name="words">The line as it stands in the file, split at blanks.</param>
-    public static (string Command, ImmutableArray<string> Arguments) From(ImmutableArray<string> words)
+    /// <summary>Returns the program and arguments that are equivalent to a command line.</summary>
+    /// <param name="words">The command line from the file, split at spaces.</param>
+    public static (string Command, ImmutableArray<string> Arguments) FromCommandLine(ImmutableArray<string> words)
     {
         var line = string.Join(' ', words);
         if (line.IndexOfAny(['|', '&', ';', '<', '>', '$', '`', '*', '?', '(', '"', '\'']) >= 0)
             return ("/bin/sh", ["-c", line]);
-        return Plain(words);
+        return FromArguments(words);
     }
 
     /// <summary>
-    /// The same of a program and its arguments that no shell sees there either, whatever is in them. Where none is named there is none here, which
-    /// <see cref="ImportCheck"/> remarks.
+    /// Converts a program and arguments that the original also ran without a shell, whatever they contain. A missing program gives an empty
+    /// command, which <see cref="ImportSanitizer"/> reports.
     /// </summary>
-    public static (string Command, ImmutableArray<string> Arguments) Plain(ImmutableArray<string> words) => words switch
+    public static (string Command, ImmutableArray<string> Arguments) FromArguments(ImmutableArray<string> words) => words switch
     {
         [] or ["", ..] => ("", []),
         [['/', ..] command, ..] => (command, words.RemoveAt(0)),

@@ -4,7 +4,10 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host.Logging;
 
-/// <summary>Takes the log events of an actor system into <see cref="HostLog"/>. Made by Akka, one per actor system, by name from its configuration.</summary>
+/// <summary>
+/// Forwards an actor system's log events to <see cref="HostLog"/>. Akka creates one per actor system, from the type name in its
+/// configuration.
+/// </summary>
 public sealed class AkkaLogger : ReceiveActor
 {
     public AkkaLogger()
@@ -15,17 +18,17 @@ public sealed class AkkaLogger : ReceiveActor
 
     private static void Write(LogEvent logged)
     {
-        if (AkkaNoise.Includes(logged))
+        if (AkkaLogFilter.IsSuppressed(logged))
             return;
         var level = Level(logged.LogLevel());
         var source = Source(logged);
-        // Associations come and go with every restart of a peer; the cluster's own events say what matters of that.
+        // Associations change with every restart of a peer. The cluster's own events cover the relevant changes.
         if (level <= LogLevelName.Info && (source.StartsWith("remoting", StringComparison.Ordinal) || logged.LogClass?.Namespace?.StartsWith("Akka.Remote", StringComparison.Ordinal) == true))
             return;
         HostLog.Current.Write(level, source, Text(logged, level));
     }
 
-    /// <summary>What went wrong on the network fits in one line; only an error of the program needs all the frames of its stack.</summary>
+    /// <summary>Network failures are logged as one line. Only errors need a stack trace.</summary>
     private static string Text(LogEvent logged, LogLevelName level)
     {
         var text = $"{logged.Message}";
@@ -36,8 +39,8 @@ public sealed class AkkaLogger : ReceiveActor
     }
 
     /// <summary>
-    /// The path of an actor without its address; of other sources, such as <c>remoting(akka://ha)</c>, what stands before the
-    /// address, or the name of the class.
+    /// Returns an actor's path without its address. For other sources, such as <c>remoting(akka://ha)</c>, returns the part before the
+    /// address, or the class name.
     /// </summary>
     private static string Source(LogEvent logged)
     {

@@ -4,21 +4,20 @@ using HaActors.Host.Config;
 namespace HaActors.Host.Logging;
 
 /// <summary>
-/// Writes the log of the process, a line an event, to standard output: UTC time, level, source, text. Under systemd the
-/// journal stamps and sorts itself, so a line starts with the level as sd-daemon(3) has it, and without a time.
-/// Safe from every thread.
+/// Writes the process log to standard output, one line per event: UTC time, level, source and text. Under systemd the journal adds the
+/// time, so a line starts with the sd-daemon(3) level prefix instead. Thread-safe.
 /// </summary>
-internal sealed class HostLog(TextWriter output, LogLevelName lowest, bool journal, TimeProvider time)
+internal sealed class HostLog(TextWriter output, LogLevelName minLevel, bool journal, TimeProvider time)
 {
     private readonly Lock _gate = new();
 
-    /// <summary>The log of this process. Akka makes its loggers by itself, so they can only find it here.</summary>
+    /// <summary>Process-wide, because Akka creates its loggers and cannot pass them an instance.</summary>
     public static HostLog Current { get; set; } = new(TextWriter.Null, LogLevelName.Error, journal: false, TimeProvider.System);
 
     /// <summary>A log on standard output; systemd sets JOURNAL_STREAM for it (systemd.exec(5)).</summary>
-    public static HostLog OnConsole(LogLevelName lowest) => new(
+    public static HostLog OnConsole(LogLevelName minLevel) => new(
         Console.Out,
-        lowest,
+        minLevel,
         !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("JOURNAL_STREAM")),
         TimeProvider.System);
 
@@ -33,9 +32,9 @@ internal sealed class HostLog(TextWriter output, LogLevelName lowest, bool journ
 
     public void Write(LogLevelName level, string source, string text)
     {
-        if (level < lowest)
+        if (level < minLevel)
             return;
-        var line = $"{Head(level)}{source}: {Printable.Of(text.ReplaceLineEndings(" | "))}";
+        var line = $"{LinePrefix(level)}{source}: {Printable.Of(text.ReplaceLineEndings(" | "))}";
         try
         {
             lock (_gate)
@@ -43,13 +42,13 @@ internal sealed class HostLog(TextWriter output, LogLevelName lowest, bool journ
         }
         catch (IOException e)
         {
-            // A full disk behind standard output must keep nobody from his work, least of all from an orderly stop.
+            // A full disk must not disrupt the caller, especially during a graceful stop.
             LineLost?.Invoke(e.Message);
         }
     }
 
     /// <summary>Level numbers of syslog(3).</summary>
-    private string Head(LogLevelName level) => (journal, level) switch
+    private string LinePrefix(LogLevelName level) => (journal, level) switch
     {
         (true, LogLevelName.Debug) => "<7>",
         (true, LogLevelName.Info) => "<6>",

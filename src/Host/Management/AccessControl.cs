@@ -13,7 +13,7 @@ internal sealed class AccessControl(PbmSettings settings)
         CultureInfo.InvariantCulture);
 
     /// <summary>Returns the reason why the client may not run the command, or null if it may.</summary>
-    public string? Refusal(Socket client, PbmCommand command)
+    public string? Authorize(Socket client, PbmCommand command)
     {
         // Identifying a TCP client reads the kernel's whole connection table, so it is skipped where it makes no difference.
         if (command.Level <= settings.Others && command.Level <= settings.Remote)

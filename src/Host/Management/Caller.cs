@@ -7,16 +7,16 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Host.Management;
 
-/// <summary>The account behind a connection, as the kernel knows it: what the client itself says counts for nothing.</summary>
+/// <summary>The account of a connected client, as reported by the kernel. The client's own claims are ignored.</summary>
 /// <param name="IsLocal">Whether the client runs on this machine.</param>
-/// <param name="User">Its user id; null: on another machine, or it has closed its end already.</param>
-/// <param name="Groups">Its group ids; by TCP they are not known.</param>
+/// <param name="User">Its user id. Null if the client is remote or has already closed its socket.</param>
+/// <param name="Groups">Its group ids. Unknown for TCP.</param>
 internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Groups)
 {
     private const int SocketLevel = 1;              // SOL_SOCKET, asm-generic/socket.h, as the two below
     private const int PeerCredentials = 17;         // SO_PEERCRED
     private const int PeerGroups = 59;              // SO_PEERGROUPS
-    private const int MostGroups = 4096;
+    private const int MaxGroups = 4096;
 
     public static Caller Of(Socket client) => client.AddressFamily == AddressFamily.Unix ? OfSocketFile(client) : OfTcp(client);
 
@@ -25,43 +25,43 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
         // struct ucred: process, user, group.
         var credentials = new uint[3];
         client.GetRawSocketOption(SocketLevel, PeerCredentials, MemoryMarshal.AsBytes(credentials.AsSpan()));
-        return new Caller(IsLocal: true, credentials[1], [credentials[2], .. MoreGroupsOf(client)]);
+        return new Caller(IsLocal: true, credentials[1], [credentials[2], .. SupplementaryGroupsOf(client)]);
     }
 
-    private static uint[] MoreGroupsOf(Socket client)
+    private static uint[] SupplementaryGroupsOf(Socket client)
     {
-        var groups = new uint[MostGroups];
+        var groups = new uint[MaxGroups];
         try
         {
             return groups[..(client.GetRawSocketOption(SocketLevel, PeerGroups, MemoryMarshal.AsBytes(groups.AsSpan())) / sizeof(uint))];
         }
         catch (SocketException)
         {
-            // More than fit, or a kernel before 4.13: the first group has to do.
+            // Too many groups, or a kernel before 4.13. Only the primary group is used.
             return [];
         }
     }
 
     private static Caller OfTcp(Socket client)
     {
-        var (theirs, ours) = ((IPEndPoint)client.RemoteEndPoint!, (IPEndPoint)client.LocalEndPoint!);
-        var user = UserOf(theirs, ours);
-        return new Caller(user != null || IsOfThisMachine(theirs.Address), user, []);
+        var (clientEnd, serverEnd) = ((IPEndPoint)client.RemoteEndPoint!, (IPEndPoint)client.LocalEndPoint!);
+        var user = UserOf(clientEnd, serverEnd);
+        return new Caller(user != null || IsOfThisMachine(clientEnd.Address), user, []);
     }
 
     /// <summary>
-    /// Looks the client's end up in the kernel's table (proc_net_tcp.txt). An end that nobody holds any longer is listed as root's, without an inode:
-    /// it must not count.
+    /// Looks up the client's socket in the kernel's table (proc_net_tcp.txt). An orphaned socket is listed as root's, without an inode, and
+    /// must be ignored.
     /// </summary>
-    private static uint? UserOf(IPEndPoint theirs, IPEndPoint ours)
+    private static uint? UserOf(IPEndPoint clientEnd, IPEndPoint serverEnd)
     {
         const string established = "01";
-        // A socket for both families is in the second table, with its addresses mapped.
+        // A dual-stack socket is in the second table, with IPv4-mapped addresses.
         foreach (var (file, prefix) in new[] { ("/proc/self/net/tcp", ""), ("/proc/self/net/tcp6", Mapped) })
         {
             if (!File.Exists(file))
                 continue;
-            var (local, remote) = (prefix + Hexadecimal(theirs), prefix + Hexadecimal(ours));
+            var (local, remote) = (prefix + Hexadecimal(clientEnd), prefix + Hexadecimal(serverEnd));
             foreach (var line in File.ReadLines(file))
             {
                 // sl local_address rem_address st tx_queue:rx_queue tr:tm->when retrnsmt uid timeout inode …

@@ -44,7 +44,7 @@ internal sealed record Invocation(
     ManagedNode Node, IReadOnlyDictionary<string, string> Values, Action<string> Progress, CancellationToken Disconnected)
 {
     /// <summary>Records changes as made by pbm.</summary>
-    public NodeConsole Console => Node.Console.By("pbm");
+    public NodeConsole Console => Node.Console.WithIssuer("pbm");
 
     public string Output => this[Argument.Output.Name];
 

@@ -88,7 +88,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
         }
 
         var command = server.Commands.First(known => known.Palette == request.Palette && known.Name == request.Command);
-        if (server.Access.Refusal(socket, command) is { } refusal)
+        if (server.Access.Authorize(socket, command) is { } refusal)
         {
             await WriteAsync(new Answer(refusal, Final: true, AnswerKind.Failed));
             return;
@@ -130,7 +130,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
     {
         try
         {
-            return await _stream.ReadAsync(FrameStream.RequestLimit, CancellationToken.None);
+            return await _stream.ReadAsync(FrameStream.MaxRequestBytes, CancellationToken.None);
         }
         catch (Exception e) when (IsDisconnect(e))
         {

@@ -5,38 +5,38 @@ using HaActors.Net.Native;
 namespace HaActors.Host.Management;
 
 /// <summary>A listening socket for pbm.</summary>
-/// <param name="Lock">Held for as long as a socket file is this process's; null: the kernel itself keeps others out.</param>
+/// <param name="Lock">Held while this process owns the socket file. Null for a TCP port, which the kernel keeps exclusive.</param>
 internal sealed record PbmListener(Socket Socket, IDisposable? Lock) : IDisposable
 {
-    private const UnixFileMode Everybody = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite
+    private const UnixFileMode WorldReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite;
 
     /// <exception cref="SocketException">The address can't be used.</exception>
     public static PbmListener OpenTcp(IPAddress address, int port) => Open(new IPEndPoint(address, port), ProtocolType.Tcp, null);
 
     /// <summary>
-    /// Makes a socket file, and its folder, in place of one that a dead process left. Every account may connect: the kernel says who does, and
-    /// <see cref="AccessControl"/> what that one may.
+    /// Creates the socket file and its folder, replacing a file left by a dead process. Any account may connect: the kernel identifies it
+    /// and <see cref="AccessControl"/> authorizes it.
     /// </summary>
-    /// <exception cref="IOException">A living process has it, or the folder can't be had.</exception>
+    /// <exception cref="IOException">A running process owns the file, or the folder cannot be created.</exception>
     /// <exception cref="UnauthorizedAccessException">This process may not write there.</exception>
-    /// <exception cref="SocketException">The path can't be used.</exception>
+    /// <exception cref="SocketException">The path cannot be used.</exception>
     public static PbmListener OpenFile(string path)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        var held = new FileStream($"{path}.lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+        var lockFile = new FileStream($"{path}.lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         try
         {
             if (new FileInfo(path) is { Exists: true, Length: > 0 } && !FileOwner.IsSocket(path))
                 throw new IOException($"{path} exists and is not a socket");
             File.Delete(path);
-            var door = Open(new UnixDomainSocketEndPoint(path), ProtocolType.Unspecified, held);
-            File.SetUnixFileMode(path, Everybody);
-            return door;
+            var listener = Open(new UnixDomainSocketEndPoint(path), ProtocolType.Unspecified, lockFile);
+            File.SetUnixFileMode(path, WorldReadWrite);
+            return listener;
         }
         catch
         {
-            held.Dispose();
+            lockFile.Dispose();
             throw;
         }
     }
@@ -48,14 +48,14 @@ internal sealed record PbmListener(Socket Socket, IDisposable? Lock) : IDisposab
         Lock?.Dispose();
     }
 
-    private static PbmListener Open(EndPoint place, ProtocolType protocol, IDisposable? held)
+    private static PbmListener Open(EndPoint endpoint, ProtocolType protocol, IDisposable? lockFile)
     {
-        var socket = new Socket(place.AddressFamily, SocketType.Stream, protocol);
+        var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, protocol);
         try
         {
-            socket.Bind(place);
+            socket.Bind(endpoint);
             socket.Listen();
-            return new PbmListener(socket, held);
+            return new PbmListener(socket, lockFile);
         }
         catch
         {

@@ -1,6 +1,6 @@
 namespace HaActors.Host.Peers;
 
-/// <summary><c>haactors cluster-key</c>: makes the secret of a new cluster.</summary>
+/// <summary><c>haactors cluster-key</c>: generates the shared secret for a new cluster.</summary>
 internal static class ClusterKeyCommand
 {
     public const string DefaultFile = "/etc/haactors/cluster.key";
@@ -9,7 +9,7 @@ internal static class ClusterKeyCommand
     {
         try
         {
-            // Never over an old one: its nodes would lose each other one by one.
+            // Never overwrite a key: the nodes that use it would lose contact one by one.
             using var stream = new FileStream(file, new FileStreamOptions
             {
                 Mode = FileMode.CreateNew,
@@ -17,7 +17,7 @@ internal static class ClusterKeyCommand
                 UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             });
             using var writer = new StreamWriter(stream);
-            writer.Write(ClusterKey.NewText());
+            writer.Write(ClusterKey.GenerateFileText());
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -8,63 +8,65 @@ using Google.Protobuf;
 
 namespace HaActors.Host.Peers;
 
-/// <summary>One connection between two nodes, as Akka wants it.</summary>
+/// <summary>An Akka association handle for one connection between two nodes.</summary>
 internal sealed class PeerConnection : AssociationHandle
 {
-    /// <summary>Written at once.</summary>
+    /// <summary>Frames are batched into one write up to this size.</summary>
     private const int BatchBytes = 64 << 10;
 
-    /// <summary>Waiting for a peer that does not read; Akka keeps the rest and tries again.</summary>
-    private const long MostWaiting = 4 << 20;
+    /// <summary>Limits the queue for a peer that does not read. Akka buffers the rest and retries.</summary>
+    private const long MaxQueuedBytes = 4 << 20;
 
-    /// <summary>For what has been written to go out, and for the other side to close too.</summary>
-    private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(2);
+    /// <summary>Time allowed for flushing queued data, and for the peer to close its side.</summary>
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Socket _socket;
     private readonly Stream _stream;
-    private readonly int _longest;
-    private readonly Action _heard;
-    private readonly Action _lost;
+    private readonly int _maxFrameSize;
+    private readonly Action _onFirstFrame;
+    private readonly Action _onLost;
     private readonly Channel<ByteString> _outgoing = Channel.CreateUnbounded<ByteString>(new UnboundedChannelOptions { SingleReader = true });
     private readonly CancellationTokenSource _end = new();
-    private long _waiting;
+    private long _queuedBytes;
     private volatile bool _isClosing;
 
-    /// <param name="longest">Frame, in bytes.</param>
-    /// <param name="heard">Called with the first frame that comes.</param>
-    /// <param name="lost">Called if a peer that has spoken ends it without a goodbye, as the kernel does for a killed process.</param>
-    public PeerConnection(Socket socket, Stream stream, Address own, Address remote, long longest, Action heard, Action lost)
+    /// <param name="maxFrameSize">In bytes.</param>
+    /// <param name="onFirstFrame">Called when the first frame arrives.</param>
+    /// <param name="onLost">
+    /// Called if a peer that has sent frames closes without DISASSOCIATE, as the kernel does for a killed process.
+    /// </param>
+    public PeerConnection(Socket socket, Stream stream, Address own, Address remote, long maxFrameSize, Action onFirstFrame, Action onLost)
         : base(own, remote)
     {
-        (_socket, _stream, _longest, _heard, _lost) = (socket, stream, (int)longest, heard, lost);
+        (_socket, _stream, _maxFrameSize, _onFirstFrame, _onLost) = (socket, stream, (int)maxFrameSize, onFirstFrame, onLost);
         _ = WriteAllAsync();
-        Ended = ReadAllAsync();
+        Closed = ReadAllAsync();
     }
 
-    /// <summary>Ends with the connection.</summary>
-    public Task Ended { get; }
+    /// <summary>Completes when the connection is closed.</summary>
+    public Task Closed { get; }
 
-    /// <returns>Whether Akka need not try again: what comes after the end is lost, as is what was on its way.</returns>
+    /// <returns>False if Akka must retry. Data written after the close is dropped, like data that was in flight.</returns>
     public override bool Write(ByteString payload)
     {
-        if (Interlocked.Read(ref _waiting) > MostWaiting)
+        if (Interlocked.Read(ref _queuedBytes) > MaxQueuedBytes)
             return false;
         if (_outgoing.Writer.TryWrite(payload))
-            Interlocked.Add(ref _waiting, payload.Length);
+            Interlocked.Add(ref _queuedBytes, payload.Length);
         return true;
     }
 
-#pragma warning disable CS0672 // Akka calls no other.
+#pragma warning disable CS0672 // Akka calls only this overload.
     public override void Disassociate() => CloseAsync();
 #pragma warning restore CS0672
 
-    /// <summary>What has been written goes out first, unless a peer that takes nothing any more holds it up.</summary>
+    /// <summary>Flushes queued data and closes. Gives up on the flush if the peer has stopped reading.</summary>
     public Task CloseAsync()
     {
         _isClosing = true;
         _outgoing.Writer.TryComplete();
-        _end.CancelAfter(2 * CloseLimit);
-        return Ended;
+        _end.CancelAfter(2 * CloseTimeout);
+        return Closed;
     }
 
     private async Task WriteAllAsync()
@@ -77,7 +79,7 @@ internal sealed class PeerConnection : AssociationHandle
                 while (batch.WrittenCount < BatchBytes && _outgoing.Reader.TryRead(out var payload))
                 {
                     PeerFrame.Write(batch, payload);
-                    Interlocked.Add(ref _waiting, -payload.Length);
+                    Interlocked.Add(ref _queuedBytes, -payload.Length);
                 }
 
                 await _stream.WriteAsync(batch.WrittenMemory, _end.Token);
@@ -88,17 +90,17 @@ internal sealed class PeerConnection : AssociationHandle
         }
         catch (Exception)
         {
-            // Whoever reads learns of it.
+            // The read loop detects the failure.
             _outgoing.Writer.TryComplete();
         }
 
-        _end.CancelAfter(CloseLimit);
+        _end.CancelAfter(CloseTimeout);
     }
 
     private async Task ReadAllAsync()
     {
         IHandleEventListener? listener = null;
-        var hasSpoken = false;
+        var hasReceivedFrame = false;
         try
         {
             listener = await ReadHandlerSource.Task.WaitAsync(_end.Token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -109,13 +111,13 @@ internal sealed class PeerConnection : AssociationHandle
                 var read = await reader.ReadAsync(_end.Token);
                 var rest = read.Buffer;
                 isOpen = !read.IsCompleted;
-                while (PeerFrame.Take(ref rest, _longest) is { } message)
+                while (PeerFrame.TryRead(ref rest, _maxFrameSize) is { } message)
                 {
-                    if (!hasSpoken)
-                        _heard();
-                    hasSpoken = true;
-                    _isClosing |= PeerFrame.IsGoodbye(message) || PeerFrame.IsExplainedEnd(message);
-                    if (PeerFrame.IsGoodbye(message))
+                    if (!hasReceivedFrame)
+                        _onFirstFrame();
+                    hasReceivedFrame = true;
+                    _isClosing |= PeerFrame.IsDisassociate(message) || PeerFrame.IsDisassociateWithReason(message);
+                    if (PeerFrame.IsDisassociate(message))
                         return;
                     listener.Notify(new InboundPayload(message));
                 }
@@ -123,18 +125,18 @@ internal sealed class PeerConnection : AssociationHandle
                 reader.AdvanceTo(rest.Start, rest.End);
             }
         }
-        catch (Exception e) when (e is not StrangerException)
+        catch (Exception e) when (e is not PeerRejectedException)
         {
-            // However it ended, the peer begins anew.
+            // The peer reconnects, whatever the cause was.
         }
         finally
         {
-            // Akka takes tens of milliseconds to tell of it where processors are busy.
-            if (hasSpoken && !_isClosing)
-                _lost();
+            // Report the loss directly, because Akka needs tens of milliseconds for it on a busy machine.
+            if (hasReceivedFrame && !_isClosing)
+                _onLost();
             _outgoing.Writer.TryComplete();
-            // Any other reason, and Akka keeps what it had of the peer's process. If the next one connects while Akka tries to reach the old one, each side
-            // listens to the connection that the other does not use, for good.
+            // With any other reason, Akka keeps its state for the peer's process. If the restarted peer then connects while Akka is trying
+            // to reach the old one, each side permanently reads the connection that the other does not use.
             listener?.Notify(new Disassociated(DisassociateInfo.Shutdown));
             await _stream.DisposeAsync();
         }

@@ -4,19 +4,21 @@ using Google.Protobuf;
 
 namespace HaActors.Host.Peers;
 
-/// <summary>A message of Akka's on a connection between nodes: its length in 4 bytes, the lowest first, then itself.</summary>
+/// <summary>Framing for Akka messages between nodes: a 4-byte little-endian length, then the payload.</summary>
 internal static class PeerFrame
 {
     private const int LengthBytes = 4;
 
-    /// <summary>AkkaProtocolMessage.instruction.commandType = DISASSOCIATE, in Akka's WireFormats.proto; those that also say why have other numbers.</summary>
-    private static readonly ByteString Goodbye = ByteString.CopyFrom(0x12, 2, 0x08, 2);
+    /// <summary>
+    /// AkkaProtocolMessage.instruction.commandType = DISASSOCIATE in Akka's WireFormats.proto. The variants with a reason have other
+    /// numbers.
+    /// </summary>
+    private static readonly ByteString Disassociate = ByteString.CopyFrom(0x12, 2, 0x08, 2);
 
-    /// <summary>Whether the peer ends the connection without a reason.</summary>
-    public static bool IsGoodbye(ByteString message) => message.Equals(Goodbye);
+    public static bool IsDisassociate(ByteString message) => message.Equals(Disassociate);
 
-    /// <summary>Whether the peer ends the connection, and why: it shuts down, or has given this node up (DISASSOCIATE_SHUTTING_DOWN, DISASSOCIATE_QUARANTINED).</summary>
-    public static bool IsExplainedEnd(ByteString message) => message.Length == Goodbye.Length && message.Span[..^1].SequenceEqual(Goodbye.Span[..^1]) && message[^1] is 4 or 5;
+    /// <summary>True for DISASSOCIATE_SHUTTING_DOWN and DISASSOCIATE_QUARANTINED.</summary>
+    public static bool IsDisassociateWithReason(ByteString message) => message.Length == Disassociate.Length && message.Span[..^1].SequenceEqual(Disassociate.Span[..^1]) && message[^1] is 4 or 5;
 
     public static void Write(IBufferWriter<byte> output, ByteString message)
     {
@@ -25,17 +27,17 @@ internal static class PeerFrame
         output.Write(message.Span);
     }
 
-    /// <summary>Takes the first message off what has come; null: it is not whole yet.</summary>
-    /// <exception cref="StrangerException">No peer says that.</exception>
-    public static ByteString? Take(ref ReadOnlySequence<byte> input, int longest)
+    /// <summary>Consumes the first message from the input. Returns null if it is incomplete.</summary>
+    /// <exception cref="PeerRejectedException">The length is invalid.</exception>
+    public static ByteString? TryRead(ref ReadOnlySequence<byte> input, int maxLength)
     {
         if (input.Length < LengthBytes)
             return null;
         Span<byte> head = stackalloc byte[LengthBytes];
         input.Slice(0, LengthBytes).CopyTo(head);
         var length = BinaryPrimitives.ReadInt32LittleEndian(head);
-        if (length < 0 || length > longest)
-            throw new StrangerException("it speaks another protocol");
+        if (length < 0 || length > maxLength)
+            throw new PeerRejectedException("it speaks another protocol");
         if (input.Length < LengthBytes + length)
             return null;
         var message = UnsafeByteOperations.UnsafeWrap(input.Slice(LengthBytes, length).ToArray());

@@ -10,31 +10,34 @@ using AkkaConfig = Akka.Configuration.Config;
 namespace HaActors.Host.Peers;
 
 /// <summary>
-/// The connections between the nodes of a cluster. With Akka's own transport a node that has started again and one that knew it could stay deaf to each other
-/// (<see cref="PeerConnection"/>), a node ended that came to a machine with a foreign certificate, and whoever reached the port could take all its
-/// descriptors. Akka makes this one by the name that its configuration has, one per actor system.
+/// The Akka transport between cluster nodes. It avoids three problems of Akka's own: a restarted node and its peer could ignore each other
+/// permanently (see <see cref="PeerConnection"/>), connecting to a machine with an untrusted certificate terminated the node, and any
+/// client of the port could exhaust the file descriptors. Akka creates one instance per actor system, from the type name in its
+/// configuration.
 /// </summary>
 public sealed class PeerTransport : Transport
 {
     private const int Backlog = 128;
 
-    /// <summary>A lost SYN is repeated after 1 and 3 s. As long as we try, Akka lets the other side wait that comes to us.</summary>
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(4);
+    /// <summary>
+    /// A lost SYN is retransmitted after 1 s and 3 s. While a connect is pending, Akka stalls inbound connections from that peer.
+    /// </summary>
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>The first handshake of a process took 6 s on a machine with thirty times the work that it could do.</summary>
-    private static readonly TimeSpan HandshakeLimit = TimeSpan.FromSeconds(15);
+    /// <summary>The first handshake of a process took 6 s under thirtyfold CPU overload.</summary>
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>Before the next visitor where no descriptor was free for one.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    /// <summary>Delay before the next accept after running out of file descriptors.</summary>
+    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly PeerIdentity? _identity;
-    private readonly IPEndPoint _place;
+    private readonly IPEndPoint _endpoint;
     private readonly Socket _listener;
-    private readonly SilentVisitors<Socket> _visitors = new();
+    private readonly PendingHandshakes<Socket> _pendingHandshakes = new();
     private readonly ConcurrentDictionary<Socket, PeerConnection> _connections = [];
     private readonly CancellationTokenSource _end = new();
-    private readonly LostPeers? _lost;
-    private readonly HangUpWatch? _hangUps;
+    private readonly PeerLossNotifier? _lossNotifier;
+    private readonly HangUpMonitor? _hangUps;
     private Address _own = Address.AllSystems;
 
     public PeerTransport(ActorSystem system, AkkaConfig config)
@@ -42,18 +45,18 @@ public sealed class PeerTransport : Transport
         (System, Config) = (system, config);
         var identity = system.Settings.Setup.Get<PeerIdentity>();
         _identity = identity.HasValue ? identity.Value : null;
-        var lost = system.Settings.Setup.Get<LostPeers>();
-        _lost = lost.HasValue ? lost.Value : null;
-        _hangUps = lost.HasValue ? new HangUpWatch() : null;
+        var lost = system.Settings.Setup.Get<PeerLossNotifier>();
+        _lossNotifier = lost.HasValue ? lost.Value : null;
+        _hangUps = lost.HasValue ? new HangUpMonitor() : null;
         SchemeIdentifier = _identity is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size")!.Value;
-        _place = new IPEndPoint(IPAddress.Parse(config.GetString("hostname")), config.GetInt("port"));
-        _listener = new Socket(_place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        _endpoint = new IPEndPoint(IPAddress.Parse(config.GetString("hostname")), config.GetInt("port"));
+        _listener = new Socket(_endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
     }
 
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        _listener.Bind(_place);
+        _listener.Bind(_endpoint);
         _listener.Listen(Backlog);
         _own = AddressOf((IPEndPoint)_listener.LocalEndPoint!);
         var listener = new TaskCompletionSource<IAssociationEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -69,26 +72,26 @@ public sealed class PeerTransport : Transport
         var socket = new Socket(peer.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            using (var limit = Limit(ConnectLimit))
-                await socket.ConnectAsync(peer, limit.Token);
-            using (var limit = Limit(HandshakeLimit))
-                return Open(socket, _identity is null ? new NetworkStream(socket) : await _identity.GreetAsync(socket, peer.Address, limit.Token), remoteAddress, isOurs: true);
+            using (var timeout = CreateTimeout(ConnectTimeout))
+                await socket.ConnectAsync(peer, timeout.Token);
+            using (var timeout = CreateTimeout(HandshakeTimeout))
+                return Open(socket, _identity is null ? new NetworkStream(socket) : await _identity.AuthenticateAsClientAsync(socket, peer.Address, timeout.Token), remoteAddress, isOutbound: true);
         }
         catch (Exception e)
         {
             socket.Dispose();
-            if (e is StrangerException)
-                Strangers.Current.Tell($"{peer.Address}", e.Message, isOurs: true);
+            if (e is PeerRejectedException)
+                RejectedPeerLog.Current.Report($"{peer.Address}", e.Message, isOutbound: true);
             throw new InvalidAssociationException($"no connection to {peer}: {e.Message}", e);
         }
     }
 
-    /// <summary>What has been written goes out first.</summary>
+    /// <summary>Flushes queued data before closing.</summary>
     public override async Task<bool> Shutdown()
     {
         await _end.CancelAsync();
         _listener.Dispose();
-        // Of what a stranger said at the end SeeOffAsync tells.
+        // CleanUpOnCloseAsync logs protocol errors, so they are suppressed here.
         await Task.WhenAll(_connections.Values.Select(connection => connection.CloseAsync())).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _hangUps?.Dispose();
         return true;
@@ -101,11 +104,11 @@ public sealed class PeerTransport : Transport
         {
             try
             {
-                _ = WelcomeAsync(await _listener.AcceptAsync(_end.Token), akka);
+                _ = HandleInboundAsync(await _listener.AcceptAsync(_end.Token), akka);
             }
             catch (SocketException)
             {
-                await Task.Delay(Pause);
+                await Task.Delay(AcceptRetryDelay);
             }
             catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
             {
@@ -114,84 +117,84 @@ public sealed class PeerTransport : Transport
         }
     }
 
-    private async Task WelcomeAsync(Socket visitor, IAssociationEventListener akka)
+    private async Task HandleInboundAsync(Socket socket, IAssociationEventListener akka)
     {
         var address = IPAddress.None;
         try
         {
-            var endpoint = (IPEndPoint)visitor.RemoteEndPoint!;
+            var endpoint = (IPEndPoint)socket.RemoteEndPoint!;
             address = endpoint.Address;
-            Admit(visitor, address);
-            using var limit = Limit(HandshakeLimit);
-            var stream = _identity is null ? new NetworkStream(visitor) : await _identity.WelcomeAsync(visitor, address, limit.Token);
-            akka.Notify(new InboundAssociation(Open(visitor, stream, AddressOf(endpoint), isOurs: false)));
+            Admit(socket, address);
+            using var timeout = CreateTimeout(HandshakeTimeout);
+            var stream = _identity is null ? new NetworkStream(socket) : await _identity.AuthenticateAsServerAsync(socket, address, timeout.Token);
+            akka.Notify(new InboundAssociation(Open(socket, stream, AddressOf(endpoint), isOutbound: false)));
             return;
         }
-        catch (StrangerException e)
+        catch (PeerRejectedException e)
         {
-            Strangers.Current.Tell($"{address}", e.Message, isOurs: false);
+            RejectedPeerLog.Current.Report($"{address}", e.Message, isOutbound: false);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // Most only look whether somebody listens.
+            // Usually just a port probe.
         }
 
-        _visitors.Remove(visitor);
-        visitor.Dispose();
+        _pendingHandshakes.Remove(socket);
+        socket.Dispose();
     }
 
-    /// <exception cref="StrangerException">There is no place for him.</exception>
-    private void Admit(Socket visitor, IPAddress address)
+    /// <exception cref="PeerRejectedException">The address has too many pending handshakes.</exception>
+    private void Admit(Socket socket, IPAddress address)
     {
-        var (isIn, instead) = _visitors.Admit(address, visitor);
-        if (instead is { } silent)
+        var (isAdmitted, evicted) = _pendingHandshakes.Admit(address, socket);
+        if (evicted is { } silent)
         {
-            Strangers.Current.Tell($"{silent.Address}", "it said nothing while others came", isOurs: false);
+            RejectedPeerLog.Current.Report($"{silent.Address}", "it said nothing while others came", isOutbound: false);
             silent.Connection.Dispose();
         }
 
-        if (!isIn)
-            throw new StrangerException($"it has {SilentVisitors<Socket>.MostOfOne} others that say nothing");
+        if (!isAdmitted)
+            throw new PeerRejectedException($"it has {PendingHandshakes<Socket>.MaxPerAddress} others that say nothing");
     }
 
-    private PeerConnection Open(Socket socket, Stream stream, Address remote, bool isOurs)
+    private PeerConnection Open(Socket socket, Stream stream, Address remote, bool isOutbound)
     {
         socket.NoDelay = true;
-        var connection = new PeerConnection(socket, stream, _own, remote, MaximumPayloadBytes, () => Know(socket, remote), () => Lose(remote));
+        var connection = new PeerConnection(socket, stream, _own, remote, MaximumPayloadBytes, () => OnFirstFrame(socket, remote), () => OnConnectionLost(remote));
         _connections[socket] = connection;
-        _ = SeeOffAsync(socket, connection, isOurs);
+        _ = CleanUpOnCloseAsync(socket, connection, isOutbound);
         return connection;
     }
 
-    /// <summary>He who has spoken is a peer.</summary>
-    private void Know(Socket socket, Address remote)
+    /// <summary>A connection counts as a peer once it has sent a frame.</summary>
+    private void OnFirstFrame(Socket socket, Address remote)
     {
-        _visitors.Remove(socket);
+        _pendingHandshakes.Remove(socket);
         var address = IPAddress.Parse(remote.Host);
-        _hangUps?.Add(socket, () => _lost!.Tell(address));
+        _hangUps?.Add(socket, () => _lossNotifier!.Notify(address));
     }
 
-    private void Lose(Address remote) => System.EventStream.Publish(new GossipMessages.ConnectionLost(remote.Host));
+    private void OnConnectionLost(Address remote) => System.EventStream.Publish(new GossipMessages.ConnectionLost(remote.Host));
 
-    private async Task SeeOffAsync(Socket socket, PeerConnection connection, bool isOurs)
+    private async Task CleanUpOnCloseAsync(Socket socket, PeerConnection connection, bool isOutbound)
     {
         try
         {
-            await connection.Ended;
+            await connection.Closed;
         }
-        catch (StrangerException e)
+        catch (PeerRejectedException e)
         {
-            Strangers.Current.Tell(connection.RemoteAddress.Host, e.Message, isOurs);
+            RejectedPeerLog.Current.Report(connection.RemoteAddress.Host, e.Message, isOutbound);
         }
 
         _connections.TryRemove(socket, out _);
-        _visitors.Remove(socket);
+        _pendingHandshakes.Remove(socket);
     }
 
-    private CancellationTokenSource Limit(TimeSpan limit)
+    private CancellationTokenSource CreateTimeout(TimeSpan timeout)
     {
         var source = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-        source.CancelAfter(limit);
+        source.CancelAfter(timeout);
         return source;
     }
 

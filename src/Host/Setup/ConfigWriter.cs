@@ -3,12 +3,14 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host.Setup;
 
-/// <summary>Writes a configuration out of switches. Each line knows its switch, so that an error names what was typed.</summary>
+/// <summary>
+/// Builds a configuration from command-line switches. Each line records its switch, so that errors refer to what the user typed.
+/// </summary>
 internal sealed class ConfigWriter
 {
     private readonly List<(string Text, string Source)> _lines = [];
 
-    /// <param name="source">The switch that the line comes from; empty: none.</param>
+    /// <param name="source">The switch that the line comes from, or empty.</param>
     public ConfigWriter Line(string line = "", string source = "")
     {
         _lines.Add((line, source));

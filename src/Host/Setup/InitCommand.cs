@@ -5,12 +5,12 @@ using HaActors.Host.Peers;
 
 namespace HaActors.Host.Setup;
 
-/// <summary><c>haactors init</c>: writes the files of a node. On the first one also those that all nodes share.</summary>
+/// <summary><c>haactors init</c>: writes a node's configuration and, on the first node, the files that all nodes share.</summary>
 internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextWriter output, TextWriter errors)
 {
     public const string DefaultFolder = "/etc/haactors";
 
-    /// <param name="input">Where answers come from; null: nobody is there to ask.</param>
+    /// <param name="input">The source of interactive input, or null if not interactive.</param>
     public static Command Create(TextReader? input, TextWriter output, TextWriter errors)
     {
         var command = new Command(
@@ -18,19 +18,19 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
             "Writes this node's configuration: node.conf, and on the first node cluster.conf and cluster.key, which all nodes share. Asks for what it is not told.");
         var switches = ServiceSwitches.AddTo(command, areRequired: false);
         var nodes = ServiceSwitches.List("--node", "ADDRESS", "The own address of another node. Can be repeated.", isRequired: false);
-        var link = ServiceSwitches.One("--interface", "NAME", "Carries this machine's address and the virtual ones. Without it the one in their network.", "");
-        var folder = ServiceSwitches.One("--folder", "FOLDER", "Where the files go.", DefaultFolder);
+        var interfaceName = ServiceSwitches.SingleValue("--interface", "NAME", "Carries this machine's address and the virtual ones. Without it the one in their network.", "");
+        var folder = ServiceSwitches.SingleValue("--folder", "FOLDER", "Where the files go.", DefaultFolder);
         command.Add(nodes);
-        command.Add(link);
+        command.Add(interfaceName);
         command.Add(folder);
         command.SetAction(parsed => new InitCommand(Interfaces.OfThisMachine(), input ?? TextReader.Null, output, errors)
-            .Run(parsed.GetValue(folder)!, parsed.GetValue(link)!, parsed.GetValue(nodes) ?? [], switches(parsed)));
+            .Run(parsed.GetValue(folder)!, parsed.GetValue(interfaceName)!, parsed.GetValue(nodes) ?? [], switches(parsed)));
         return command;
     }
 
-    /// <param name="link">Empty: found out.</param>
+    /// <param name="interfaceName">Empty to detect the interface.</param>
     /// <param name="nodes">Addresses of the other nodes.</param>
-    public int Run(string folder, string link, IReadOnlyList<string> nodes, ServiceSwitches switches)
+    public int Run(string folder, string interfaceName, IReadOnlyList<string> nodes, ServiceSwitches switches)
     {
         var (node, cluster) = (Path.Combine(folder, "node.conf"), Path.Combine(folder, "cluster.conf"));
         if (File.Exists(node))
@@ -41,24 +41,24 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
 
         var isFirst = !File.Exists(cluster);
         if (isFirst && switches.Vips.Count + switches.From.Count + switches.To.Count == 0)
-            (nodes, switches) = Ask();
-        if (link.Length == 0)
-            link = interfaces.InNetworkOf(switches.Vips.Concat(nodes.Select(address => $"{address}/32")).FirstOrDefault() ?? "");
-        if (interfaces.AddressesOf(link, AddressFamily.InterNetwork).Select(prefix => $"{prefix.Address}").FirstOrDefault() is not { } own)
+            (nodes, switches) = PromptForSettings();
+        if (interfaceName.Length == 0)
+            interfaceName = interfaces.FindBySubnet(switches.Vips.Concat(nodes.Select(address => $"{address}/32")).FirstOrDefault() ?? "");
+        if (interfaces.AddressesOf(interfaceName, AddressFamily.InterNetwork).Select(prefix => $"{prefix.Address}").FirstOrDefault() is not { } own)
         {
-            errors.WriteLine($"haactors: --interface {link}: must be an interface with an IPv4 address; this machine has {interfaces.Listed}");
+            errors.WriteLine($"haactors: --interface {interfaceName}: must be an interface with an IPv4 address; this machine has {interfaces.NameList}");
             return ExitStatus.BadConfiguration;
         }
 
         var common = ClusterText(own, nodes, switches);
-        if (isFirst && !IsGood(common, link, own))
+        if (isFirst && !Validate(common, interfaceName, own))
             return ExitStatus.BadConfiguration;
         try
         {
             Directory.CreateDirectory(folder);
             if (isFirst)
                 Write(cluster, common.ToText().Text, "is the same on every node");
-            Write(node, $"# This machine. What all nodes have in common is in cluster.conf.\ninclude \"cluster.conf\"\nha.node {{ interface = {link}, address = {own} }}\n", "is this machine's");
+            Write(node, $"# This machine. What all nodes have in common is in cluster.conf.\ninclude \"cluster.conf\"\nha.node {{ interface = {interfaceName}, address = {own} }}\n", "is this machine's");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -87,16 +87,16 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
         return text.Line("}");
     }
 
-    private (string[] Nodes, ServiceSwitches Switches) Ask()
+    private (string[] Nodes, ServiceSwitches Switches) PromptForSettings()
     {
-        var vips = Answer("Virtual addresses, such as 10.0.0.100/24");
-        var nodes = Answer("Own addresses of the other nodes");
-        var from = Answer("Where clients connect, such as :80");
-        return (nodes, new ServiceSwitches { Vips = vips, From = from, To = from.Length == 0 ? [] : Answer("Servers, such as 10.0.0.21:8080") });
+        var vips = PromptForList("Virtual addresses, such as 10.0.0.100/24");
+        var nodes = PromptForList("Own addresses of the other nodes");
+        var from = PromptForList("Where clients connect, such as :80");
+        return (nodes, new ServiceSwitches { Vips = vips, From = from, To = from.Length == 0 ? [] : PromptForList("Servers, such as 10.0.0.21:8080") });
     }
 
-    /// <summary>Words with blanks or commas between them; none if there is nobody to ask.</summary>
-    private string[] Answer(string question)
+    /// <summary>Reads values separated by spaces or commas. Returns none if not interactive.</summary>
+    private string[] PromptForList(string question)
     {
         if (input == TextReader.Null)
             return [];
@@ -104,17 +104,17 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
         return (input.ReadLine() ?? "").Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
     }
 
-    private bool IsGood(ConfigWriter common, string link, string own)
+    private bool Validate(ConfigWriter common, string interfaceName, string own)
     {
-        // The node's own lines go behind the others, as in the files.
-        var whole = common.Copy().Line($"ha.node {{ interface = {HoconText.Quote(link)}, address = {own} }}", $"--interface {link}");
+        // The node's own settings come last, as in the files.
+        var whole = common.Copy().Line($"ha.node {{ interface = {HoconText.Quote(interfaceName)}, address = {own} }}", $"--interface {interfaceName}");
         var result = new HaConfigReader(interfaces, Environment.MachineName).ReadText(whole.ToText(), revision: 1);
         foreach (var error in result.Errors)
             errors.WriteLine(error);
         return result.Settings is not null;
     }
 
-    /// <summary>For this account only, as passwords may come to stand in it.</summary>
+    /// <summary>Creates the file for its owner only, because passwords may be added to it.</summary>
     private void Write(string file, string text, string role)
     {
         using (var stream = new FileStream(file, new FileStreamOptions

@@ -5,22 +5,22 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host.Setup;
 
-/// <summary><c>haactors proxy</c>: a node without a configuration file, for a first result and for one machine.</summary>
+/// <summary><c>haactors proxy</c>: runs a node without a configuration file, for a quick start or a single machine.</summary>
 internal static class ProxyCommand
 {
-    private const string Page = "127.0.0.1:8404";
+    private const string DefaultPageEndpoint = "127.0.0.1:8404";
 
     public static Command Create(TextWriter output, TextWriter errors)
     {
         var command = new Command("proxy", "Carries connections to servers, as the command line says, without a configuration file: haactors proxy --from :80 --to 10.0.0.21:8080");
         var switches = ServiceSwitches.AddTo(command, areRequired: true);
-        var page = ServiceSwitches.One("--page", "ADDRESS:PORT", "Where the status page is; none: nowhere.", Page);
+        var page = ServiceSwitches.SingleValue("--page", "ADDRESS:PORT", "Where the status page is; none: nowhere.", DefaultPageEndpoint);
         var print = new Option<bool>("--print") { Description = "Writes the configuration on stdout instead of running it." };
         command.Add(page);
         command.Add(print);
         command.SetAction(parsed =>
         {
-            var text = ProxyText.Of(switches(parsed), parsed.GetValue(page)!, Interfaces.OfThisMachine(), FreePort());
+            var text = ProxyConfigTemplate.Of(switches(parsed), parsed.GetValue(page)!, Interfaces.OfThisMachine(), FreePort());
             if (!parsed.GetValue(print))
                 return NodeCommand.Run(ConfigSource.Text("haactors proxy", text), errors);
             output.Write(text.Text);

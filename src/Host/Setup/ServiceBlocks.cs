@@ -2,12 +2,15 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host.Setup;
 
-/// <summary>The blocks of a configuration that say which addresses clients use and where their connections go.</summary>
+/// <summary>Generates the VIP, frontend and backend blocks of a configuration.</summary>
 internal static class ServiceBlocks
 {
-    /// <summary>One VIP for all addresses. Its id is the last byte of the first one, so that machines that are told the same agree on it.</summary>
-    /// <param name="more">Other keys of the VIP, each with a comma behind it.</param>
-    public static void AddVip(ConfigWriter text, IReadOnlyList<string> addresses, string more)
+    /// <summary>
+    /// Adds one VIP with all addresses. Its id is the last byte of the first address, so machines with the same switches choose the same
+    /// id.
+    /// </summary>
+    /// <param name="extraKeys">Other keys of the VIP, each followed by a comma.</param>
+    public static void AddVip(ConfigWriter text, IReadOnlyList<string> addresses, string extraKeys)
     {
         if (addresses.Count == 0)
             return;
@@ -16,7 +19,7 @@ internal static class ServiceBlocks
         text.Line()
             .Line("  # The id is 1-255, and no other VRRP router of the network has it.")
             .Line("  vips {")
-            .Line($"    main {{ id = {id}, {more}addresses = [{List(addresses)}] }}", source)
+            .Line($"    main {{ id = {id}, {extraKeys}addresses = [{List(addresses)}] }}", source)
             .Line("  }");
     }
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace HaActors.Host.Setup;
 
-/// <summary>What <c>haactors proxy</c> and <c>haactors init</c> are told of a service, as typed.</summary>
+/// <summary>The service switches of <c>haactors proxy</c> and <c>haactors init</c>, as typed.</summary>
 internal sealed record ServiceSwitches
 {
     /// <summary><c>:PORT</c>, <c>*:PORT</c> or <c>ADDRESS:PORT</c>.</summary>
@@ -16,19 +16,19 @@ internal sealed record ServiceSwitches
 
     public string Mode { get; init; } = "tcp";
 
-    /// <summary>Path that a well server answers; empty: it accepts connections.</summary>
+    /// <summary>The path for an HTTP health check. Empty selects a TCP check.</summary>
     public string Health { get; init; } = "";
 
     /// <summary>Adds the switches to a command.</summary>
-    /// <param name="areRequired">Whether the command makes no sense without clients and servers.</param>
-    /// <returns>Reads them.</returns>
+    /// <param name="areRequired">Whether --from and --to are required.</param>
+    /// <returns>A function that reads the parsed values.</returns>
     public static Func<ParseResult, ServiceSwitches> AddTo(Command command, bool areRequired)
     {
         var from = List("--from", "PORT", "Where clients connect: :80, or 10.0.0.5:80. Can be repeated.", areRequired);
         var to = List("--to", "HOST:PORT", "A server. Can be repeated.", areRequired);
         var vip = List("--vip", "ADDRESS/LENGTH", "A virtual address. Can be repeated.", isRequired: false);
-        var mode = One("--mode", "tcp|http", "http: each request may go to another server, which hears the client's address in X-Forwarded-For.", "tcp");
-        var health = One("--health", "PATH", "What a well server answers with a status of 200-399. Without it a server is well if it accepts connections.", "");
+        var mode = SingleValue("--mode", "tcp|http", "http: each request may go to another server, which hears the client's address in X-Forwarded-For.", "tcp");
+        var health = SingleValue("--health", "PATH", "What a well server answers with a status of 200-399. Without it a server is well if it accepts connections.", "");
         Option[] all = [from, to, vip, mode, health];
         foreach (var option in all)
             command.Add(option);
@@ -42,9 +42,9 @@ internal sealed record ServiceSwitches
         };
     }
 
-    /// <summary>A switch with a value; empty: there is none.</summary>
-    public static Option<string> One(string name, string value, string description, string preset) =>
-        new(name) { Description = description, HelpName = value, DefaultValueFactory = _ => preset };
+    /// <summary>A switch with one value. An empty default means none.</summary>
+    public static Option<string> SingleValue(string name, string value, string description, string defaultValue) =>
+        new(name) { Description = description, HelpName = value, DefaultValueFactory = _ => defaultValue };
 
     /// <summary>A switch that can be given several times.</summary>
     public static Option<string[]> List(string name, string value, string description, bool isRequired) =>

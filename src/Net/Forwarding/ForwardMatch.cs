@@ -5,8 +5,8 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Forwarding;
 
-/// <summary>Packets to some ports of one address, or of all addresses of the node, in the words of nft.</summary>
-/// <param name="Address">Null: all of the family.</param>
+/// <summary>An nft match for packets to some ports of one address, or of all the node's addresses.</summary>
+/// <param name="Address">Null for all addresses of the family.</param>
 /// <param name="Protocol">tcp or udp.</param>
 /// <param name="Ports">Separated by commas.</param>
 internal sealed record ForwardMatch(IPAddress? Address, bool IsV4, string Protocol, string Ports)
@@ -15,14 +15,14 @@ internal sealed record ForwardMatch(IPAddress? Address, bool IsV4, string Protoc
 
     private string Family => IsV4 ? "ipv4" : "ipv6";
 
-    /// <summary>As they arrive.</summary>
-    public string Arriving => $"{(Address is null ? $"meta nfproto {Family}" : $"{Ip} daddr {Address}")} {Protocol} dport {{ {Ports} }}";
+    /// <summary>Matches packets as they arrive.</summary>
+    public string BeforeNat => $"{(Address is null ? $"meta nfproto {Family}" : $"{Ip} daddr {Address}")} {Protocol} dport {{ {Ports} }}";
 
-    /// <summary>Of connections that began so, when they have another destination already.</summary>
-    public string Begun =>
+    /// <summary>Matches packets by their connection's original destination, after DNAT.</summary>
+    public string AfterNat =>
         $"meta nfproto {Family} meta l4proto {Protocol} {(Address is null ? "" : $"ct original {Ip} daddr {Address} ")}ct original proto-dst {{ {Ports} }}";
 
-    /// <summary>All that a frontend takes.</summary>
+    /// <summary>The matches for all binds of a frontend.</summary>
     public static IEnumerable<ForwardMatch> Of(FrontendSettings frontend) =>
         Of(frontend.Binds, "tcp").Concat(Of(frontend.Kernel?.UdpBinds ?? [], "udp"));
 

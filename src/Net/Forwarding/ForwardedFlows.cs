@@ -16,7 +16,7 @@ internal static class ForwardedFlows
 
     /// <summary>Adds their number to the count of each local address.</summary>
     public static void CountInto(Dictionary<WireAddress, int> counts) =>
-        Visit((in TrackedConnection connection) => counts[connection.To] = counts.GetValueOrDefault(connection.To) + 1);
+        Visit((in TrackedConnection connection) => counts[connection.Destination] = counts.GetValueOrDefault(connection.Destination) + 1);
 
     /// <summary>Adds the connections to one local address.</summary>
     public static void AddTo(List<TcpFlow> flows, IPAddress local)
@@ -24,12 +24,12 @@ internal static class ForwardedFlows
         var to = WireAddress.From(local);
         Visit((in TrackedConnection connection) =>
         {
-            if (connection.To != to)
+            if (connection.Destination != to)
                 return;
             var client = connection.Client.ToIPAddress();
-            flows.Add(new TcpFlow(connection.Family, client, connection.ClientPort, local, connection.ToPort, connection.Id)
+            flows.Add(new TcpFlow(connection.Family, client, connection.ClientPort, local, connection.DestinationPort, connection.Id)
             {
-                IsPassedOn = true,
+                IsTranslated = true,
             });
         });
     }
@@ -44,7 +44,7 @@ internal static class ForwardedFlows
             TrackedConnections.Visit(
                 (in TrackedConnection connection) =>
                 {
-                    if (connection is { IsOpen: true, IsPassedOn: true })
+                    if (connection is { IsOpen: true, IsTranslated: true })
                         visitor(connection);
                 },
                 preferTranslated: true);

@@ -11,7 +11,7 @@ namespace HaActors.Net.Forwarding;
 /// </summary>
 internal sealed partial class InterfaceForwarding(Nft nft)
 {
-    /// <summary>Of family inet. It has no owner, because it must outlive this process.</summary>
+    /// <summary>The table's name, in the inet family. It has no owner, because it must outlive this process.</summary>
     public const string Table = "haactors_forwarding_was_off";
 
     // Left by a crash of a release that turned ip_forward on. Other programs may depend on that by now.
@@ -21,12 +21,12 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     private HashSet<string> _known = [];
     private bool _isShared;
 
-    /// <summary>What a crash guard must revert.</summary>
+    /// <summary>The items that the crash guard must revert.</summary>
     public IEnumerable<string> GuardItems => _changed.Count == 0 ? [] : [$"inet:{Table}", .. _changed.Select(name => $"forwarding:{name}")];
 
     public KernelState State => new(
         "IPv4 forwarding",
-        () => IsOnGlobally || (_known.All(IsOn) && (_changed.Count == 0 || nft.Has("inet", Table))),
+        () => IsOnGlobally || (_known.All(IsOn) && (_changed.Count == 0 || nft.HasTable("inet", Table))),
         Enable);
 
     private static bool IsOnGlobally => SystemSettings.Read("net/ipv4/ip_forward") != 0;
@@ -80,8 +80,8 @@ internal sealed partial class InterfaceForwarding(Nft nft)
                 ClearRecord();
             _changed.IntersectWith(present);
             _changed.UnionWith(_isShared ? [] : off);
-            if (_changed.Count > 0 && (off.Length > 0 || !onlyNew) && Record() is { } refusal)
-                return refusal;
+            if (_changed.Count > 0 && (off.Length > 0 || !onlyNew) && Record() is { } error)
+                return error;
             foreach (var name in off)
                 SystemSettings.Write(PathOf(name), 1);
             return null;
@@ -96,7 +96,7 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     {
         var chains = _changed.Select(name => $"add chain inet {Table} if_{Convert.ToHexString(Encoding.UTF8.GetBytes(name))}\n");
         var script = $"add table inet {Table}\ndelete table inet {Table}\nadd table inet {Table}\n{string.Concat(chains)}";
-        return nft.TryRun(script, out var output) ? null : Nft.Line(output);
+        return nft.TryRun(script, out var output) ? null : Nft.FirstLine(output);
     }
 
     private void ClearRecord()

@@ -12,52 +12,52 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Forwarding;
 
 /// <summary>
-/// Has Linux pass connections and datagrams to servers by a table of nftables (<see cref="ForwardScript"/>). One thread of its own does everything in order, in the
-/// network namespace of the thread that made it; a crash guard undoes what the end of the process does not.
+/// Forwards connections and datagrams to servers in the kernel, with an nftables table (<see cref="ForwardScript"/>). A dedicated thread
+/// does all work in order, in the network namespace of the creating thread. A crash guard reverts whatever process exit does not.
 /// </summary>
 public sealed class KernelForwarding : IDisposable
 {
-    private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WorkerTimeout = TimeSpan.FromSeconds(3);
 
-    // Looks at the connections take at most one in so many parts of the time: there may be millions.
-    private const int ShareOfLooks = 20;
-    private const int LookInterval = 100;       // ms, at least
-    private const int OldestReading = 10_000;   // ms; somebody may wait for the last connection to end
+    // The pause between polls is this multiple of a poll's duration, because there may be millions of connections.
+    private const int PollPauseFactor = 20;
+    private const int MinPollInterval = 100;       // ms
+    private const int MaxPollInterval = 10_000;   // ms; a caller may be waiting for the last connection to end
 
     private const string TableState = $"table {ForwardScript.Table} of nftables";
     private const string ForwardingOfV6 = "net/ipv6/conf/all/forwarding";
 
     private readonly BlockingCollection<Action> _work = [];
-    private readonly ForwardBook _book = new();
+    private readonly ForwardingState _state = new();
     private readonly ForwardCounts _counts = new();
-    private readonly Action<string> _notice;
+    private readonly Action<string> _warn;
     private readonly Nft _nft;
     private readonly PathCounters _paths = new();
     private readonly ForwardingMonitor _monitor;
     private readonly InterfaceForwarding _forwarding;
-    private readonly KernelSwitch _liberal;
-    private readonly KernelStates _states;
+    private readonly SysctlSwitch _liberal;
+    private readonly KernelStateMonitor _states;
     private readonly Thread _thread;
     private CrashGuard? _guard;
-    private ForwardScript? _script;         // in force
-    private ImmutableHashSet<(string, WireAddress, int)> _serving = [];     // when datagrams were redirected last
+    private ForwardScript? _script;         // the active script
+    private ImmutableHashSet<(string, WireAddress, int)> _serving = [];     // the servers when stale flows were last deleted
     private bool _isStale;
-    private string? _said;
-    private long _nextLook;                     // as Environment.TickCount64
-    private long _nextTend;
-    private volatile ForwardReading _reading = ForwardReading.None;
+    private string? _lastWarning;
+    private long _nextPoll;                     // a value of Environment.TickCount64
+    private long _nextMaintenance;
+    private volatile ForwardingSnapshot _snapshot = ForwardingSnapshot.None;
 
-    /// <param name="news">Hears what other programs take away.</param>
-    /// <param name="notice">Takes one sentence for the operator; called on the thread.</param>
-    /// <param name="ownsTables">False: as if nftables had no owners of tables.</param>
-    /// <param name="problems">Receives the frontends that the machine blocks.</param>
-    public KernelForwarding(SystemNews news, Action<string> notice, bool ownsTables = true, NodeProblems? problems = null)
+    /// <param name="driftEvents">Receives reports of kernel state that other programs removed.</param>
+    /// <param name="warn">Receives one-sentence warnings for the operator, on the worker thread.</param>
+    /// <param name="ownsTables">False to act as if nftables did not support table ownership.</param>
+    /// <param name="problems">Receives the frontends that the host blocks.</param>
+    public KernelForwarding(KernelDriftEvents driftEvents, Action<string> warn, bool ownsTables = true, NodeProblems? problems = null)
     {
-        _monitor = new ForwardingMonitor(problems ?? new NodeProblems(TimeProvider.System), notice);
-        (_notice, _nft, _states) = (notice, new Nft(ownsTables), new KernelStates(news));
-        (_forwarding, _liberal) = (new InterfaceForwarding(_nft), KernelSwitch.LiberalTracking(_nft));
-        // Now, as it needs one of the lowest descriptors; and a former run may have left something.
-        if (!_nft.Owns)
+        _monitor = new ForwardingMonitor(problems ?? new NodeProblems(TimeProvider.System), warn);
+        (_warn, _nft, _states) = (warn, new Nft(ownsTables), new KernelStateMonitor(driftEvents));
+        (_forwarding, _liberal) = (new InterfaceForwarding(_nft), SysctlSwitch.LiberalTracking(_nft));
+        // Must happen now, because it needs a low descriptor number. A previous run may also have left state behind.
+        if (!_nft.OwnsTables)
             _ = _nft.TryRun($"delete table inet {ForwardScript.Table}\n", out _);
         Descriptor = _nft.Descriptor;
         _forwarding.Restore();
@@ -66,68 +66,70 @@ public sealed class KernelForwarding : IDisposable
         _thread.Start();
     }
 
-    /// <summary>What the table belongs to: it ends when the last process has closed that. Negative: there is none.</summary>
+    /// <summary>The descriptor that owns the table, or a negative value. The table is removed when the last process closes it.</summary>
     public int Descriptor { get; }
 
-    /// <summary>What is passed on now; where that takes the kernel long, some time ago.</summary>
-    internal ForwardReading Read()
+    /// <summary>Returns the forwarding statistics. They may be somewhat old if polling the kernel is slow.</summary>
+    internal ForwardingSnapshot Read()
     {
-        if (_reading != ForwardReading.None && Environment.TickCount64 >= Volatile.Read(ref _nextLook))
+        if (_snapshot != ForwardingSnapshot.None && Environment.TickCount64 >= Volatile.Read(ref _nextPoll))
         {
-            Do(() =>
+            Invoke(() =>
             {
                 if (_script is not null)
-                    Follow(Look);
+                    RunConntrackAction(Poll);
                 return null;
             });
         }
 
-        return _reading;
+        return _snapshot;
     }
 
-    /// <summary>Ports whose TCP connections are passed on.</summary>
+    /// <summary>The ports whose TCP connections are forwarded.</summary>
     public ImmutableHashSet<int> Ports { get; private set; } = [];
 
-    /// <summary>Begins to pass on what comes to a frontend, or goes on with other settings.</summary>
-    /// <exception cref="ListenException">The system cannot do it; all is as before.</exception>
+    /// <summary>Starts forwarding a frontend, or applies its new settings.</summary>
+    /// <exception cref="ListenException">Forwarding cannot be set up. Nothing has changed.</exception>
     public void Open(FrontendSettings frontend)
     {
-        var refusal = Do(() =>
+        var error = Invoke(() =>
         {
-            if (frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? []).Any(bind => bind.AddressFamily == AddressFamily.InterNetworkV6) && ObstacleOfV6() is { } obstacle)
-                return obstacle;
-            var undo = _book.Begin(frontend);
+            if (frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? []).Any(bind => bind.AddressFamily == AddressFamily.InterNetworkV6) && CheckIPv6Forwarding() is { } problem)
+                return problem;
+            var undo = _state.OpenFrontend(frontend);
             _serving = [];
-            if (Apply() is not { } refusal)
+            if (Apply() is not { } error)
                 return null;
             undo();
-            return refusal;
+            return error;
         });
-        if (refusal is not null)
-            throw new ListenException($"Linux cannot pass its connections on: {refusal}", Errno.Invalid);
+        if (error is not null)
+            throw new ListenException($"Linux cannot pass its connections on: {error}", Errno.Invalid);
     }
 
-    /// <summary>Takes no new connections; those that are there go on. When it returns, that is so.</summary>
-    public void Close(string frontend) => Do(() => _book.End(frontend) ? Apply() : null);
+    /// <summary>Stops accepting new connections before it returns. Existing connections continue.</summary>
+    public void Close(string frontend) => Invoke(() => _state.CloseFrontend(frontend) ? Apply() : null);
 
-    /// <summary>Replaces the servers of a backend, for new connections. Datagrams to one that is gone go to another from then on.</summary>
-    public void Replace(ServerPool pool) => Post(() => _isStale |= _book.Set(pool));
+    /// <summary>Replaces a backend's servers for new connections. UDP flows to a removed server move to another one.</summary>
+    public void Replace(ServerPool pool) => TryPost(() => _isStale |= _state.SetPool(pool));
 
-    /// <summary>Ends the connections that are meant: clients hear of it when they send something. Those that need no memory of a node go on.</summary>
-    /// <returns>How many there were.</returns>
-    public int End(SessionFilter which)
+    /// <summary>
+    /// Ends the matching connections; clients notice when they next send. Connections that need no state on a node continue.
+    /// </summary>
+    /// <returns>The number of connections ended.</returns>
+    public int KillConnections(SessionFilter filter)
     {
         var ended = 0;
-        if (which.Id is null && _reading != ForwardReading.None)
+        if (filter.Id is null && _snapshot != ForwardingSnapshot.None)
         {
-            Do(() =>
+            Invoke(() =>
             {
-                // Those who come back at once must not meet a server that is gone.
-                var refusal = _isStale ? Apply() : null;
-                ended = TrackedConnections.Forget(connection => _book.Find(connection) is ({ } frontend, var server)
-                    && (connection.IsOpen || connection.MayBeginAnew) && !_book.GoesOn(frontend.Backend, server)
-                    && (which.Frontend ?? frontend.Name) == frontend.Name && (which.Backend ?? frontend.Backend) == frontend.Backend && (which.Server ?? server) == server);
-                return refusal;
+                // Update the rules first, so clients that reconnect immediately do not reach a removed server.
+                var error = _isStale ? Apply() : null;
+                ended = TrackedConnections.DeleteEntries(connection => _state.Find(connection) is ({ } frontend, var server)
+                    && (connection.IsOpen || connection.IsRestartable) && !_state.IsStateless(frontend.Backend, server)
+                    && (filter.Frontend ?? frontend.Name) == frontend.Name && (filter.Backend ?? frontend.Backend) == frontend.Backend && (filter.Server ?? server) == server);
+                return error;
             });
         }
 
@@ -141,7 +143,7 @@ public sealed class KernelForwarding : IDisposable
             return;
         _work.Add(Undo);
         _work.CompleteAdding();
-        _thread.Join(EndLimit);
+        _thread.Join(WorkerTimeout);
         _guard?.Dispose();
     }
 
@@ -149,22 +151,22 @@ public sealed class KernelForwarding : IDisposable
     {
         while (!_work.IsCompleted)
         {
-            if (_work.TryTake(out var work, _script is null ? Timeout.InfiniteTimeSpan : KernelStates.Interval))
+            if (_work.TryTake(out var work, _script is null ? Timeout.InfiniteTimeSpan : KernelStateMonitor.Interval))
                 work();
-            if (_script is not null && Environment.TickCount64 >= _nextTend)
-                Tend();
-            // Servers change together: one new table is enough for all that wait.
-            if (!_isStale || _script is null || _work.Count > 0 || Apply() is not { } refusal)
+            if (_script is not null && Environment.TickCount64 >= _nextMaintenance)
+                RunMaintenance();
+            // Server changes arrive in bursts, and one new table covers all that are queued.
+            if (!_isStale || _script is null || _work.Count > 0 || Apply() is not { } error)
                 continue;
             _isStale = true;
-            Say($"Linux goes on with the former servers: {refusal}");
+            WarnOnce($"Linux goes on with the former servers: {error}");
         }
 
         _nft.Dispose();
     }
 
     /// <returns>False: this object has been disposed of.</returns>
-    private bool Post(Action work)
+    private bool TryPost(Action work)
     {
         try
         {
@@ -177,11 +179,12 @@ public sealed class KernelForwarding : IDisposable
         }
     }
 
-    /// <returns>Null, or why it failed.</returns>
-    private string? Do(Func<string?> work)
+    /// <summary>Runs work on the worker thread and waits for it.</summary>
+    /// <returns>Null on success, otherwise the error.</returns>
+    private string? Invoke(Func<string?> work)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var isComing = Post(() =>
+        var isQueued = TryPost(() =>
         {
             try
             {
@@ -192,128 +195,130 @@ public sealed class KernelForwarding : IDisposable
                 done.SetResult(e.Message);
             }
         });
-        return !isComing ? "this node stops" : done.Task.Wait(EndLimit) ? done.Task.Result : "the kernel does not answer";
+        return !isQueued ? "this node stops" : done.Task.Wait(WorkerTimeout) ? done.Task.Result : "the kernel does not answer";
     }
 
-    /// <summary>Puts the book in force.</summary>
-    /// <returns>Null, or why not: then the former table stays.</returns>
+    /// <summary>Loads the current state into the kernel.</summary>
+    /// <returns>Null on success. Otherwise the error, and the previous table remains.</returns>
     private string? Apply()
     {
         _isStale = false;
-        var script = new ForwardScript(_nft.Flags, _book.Open, _book.Pools);
+        var script = new ForwardScript(_nft.Flags, _state.OpenFrontends, _state.Pools);
         if (_script is not null)
         {
             _counts.Read(_nft, _script);
             ReadPaths();
         }
 
-        var refusal = _script is null ? _forwarding.Enable() : null;
-        Guard();
-        if ((refusal ?? Load(script)) is { } obstacle)
+        var error = _script is null ? _forwarding.Enable() : null;
+        UpdateCrashGuard();
+        if ((error ?? Load(script)) is { } problem)
         {
             if (_script is null)
                 Undo();
-            return obstacle;
+            return problem;
         }
 
         _script = script;
-        Ports = [.. _book.Open.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
-        _states.Keep(_forwarding.State);
-        if (script.TakesOver)
-            TrackLiberally();
-        if (!_nft.Owns)
-            _states.Keep(new KernelState(TableState, () => _nft.Has("inet", ForwardScript.Table), () => Load(script)));
-        Follow(Redirect);
-        Follow(Look);
+        Ports = [.. _state.OpenFrontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
+        _states.Add(_forwarding.State);
+        if (script.CanTakeOverFlows)
+            EnableLiberalTracking();
+        if (!_nft.OwnsTables)
+            _states.Add(new KernelState(TableState, () => _nft.HasTable("inet", ForwardScript.Table), () => Load(script)));
+        RunConntrackAction(DeleteStaleFlows);
+        RunConntrackAction(Poll);
         return null;
     }
 
-    private void TrackLiberally()
+    private void EnableLiberalTracking()
     {
-        if (_liberal.TurnOn() is { } refusal)
-            Say($"Connections that come back from another node may hang: {refusal}");
+        if (_liberal.TurnOn() is { } error)
+            WarnOnce($"Connections that come back from another node may hang: {error}");
         else
-            _states.Keep(_liberal.State);
-        Guard();
+            _states.Add(_liberal.State);
+        UpdateCrashGuard();
     }
 
-    /// <summary>Why nothing of IPv6 is passed on; null: it is. Turning that on can cost a machine its routes, so it is the operator's to do.</summary>
-    private static string? ObstacleOfV6() => SystemSettings.Has(ForwardingOfV6) && SystemSettings.Read(ForwardingOfV6) != 0
+    /// <summary>
+    /// Returns why IPv6 cannot be forwarded, or null. Enabling it can make a host lose its routes, so that is left to the operator.
+    /// </summary>
+    private static string? CheckIPv6Forwarding() => SystemSettings.Has(ForwardingOfV6) && SystemSettings.Read(ForwardingOfV6) != 0
         ? null
         : "net.ipv6.conf.all.forwarding is 0: set it to 1, and accept_ra to 2 where routes come from a router";
 
     private string? Load(ForwardScript script)
     {
-        if (!_nft.TryRun(script + PathCounters.Script(_book.All), out var output))
-            return Nft.Line(output);
-        _paths.OnLoaded(_book.All);
-        _counts.BeginAnew();
+        if (!_nft.TryRun(script + PathCounters.Script(_state.All), out var output))
+            return Nft.FirstLine(output);
+        _paths.OnLoaded(_state.All);
+        _counts.OnTableReplaced();
         return null;
     }
 
-    /// <summary>Without connection tracking's own answers the rules do their work all the same.</summary>
-    private void Follow(Action look)
+    /// <summary>Runs an action that queries conntrack. A failure is only a warning, because the rules work regardless.</summary>
+    private void RunConntrackAction(Action action)
     {
         try
         {
-            look();
+            action();
         }
         catch (LinuxException e)
         {
-            Say($"Open connections that Linux passes on are not known, and datagrams may go to a server that is gone: {e.Message}");
+            WarnOnce($"Open connections that Linux passes on are not known, and datagrams may go to a server that is gone: {e.Message}");
         }
     }
 
-    /// <summary>What has no end or no answer yet must not wait for a server that is gone.</summary>
-    private void Redirect()
+    /// <summary>Deletes UDP flows and unanswered TCP connections to removed servers, so their next packets go to another server.</summary>
+    private void DeleteStaleFlows()
     {
-        var serving = _book.Serving;
+        var serving = _state.Serving;
         if (serving.SetEquals(_serving))
             return;
         _serving = serving;
-        _book.LocalAddresses = LocalAddresses.All();
-        TrackedConnections.Forget(connection =>
-            connection.MayBeginAnew && _book.Find(connection).Frontend is { } frontend && !serving.Contains((frontend.Backend, connection.Server, connection.ServerPort)));
+        _state.LocalAddresses = LocalAddresses.All();
+        TrackedConnections.DeleteEntries(connection =>
+            connection.IsRestartable && _state.Find(connection).Frontend is { } frontend && !serving.Contains((frontend.Backend, connection.Server, connection.ServerPort)));
     }
 
-    private void Tend()
+    private void RunMaintenance()
     {
-        _nextTend = Environment.TickCount64 + (long)KernelStates.Interval.TotalMilliseconds;
+        _nextMaintenance = Environment.TickCount64 + (long)KernelStateMonitor.Interval.TotalMilliseconds;
         _states.Check();
         _forwarding.Refresh();
         ReadPaths();
-        Guard();
-        _monitor.Update(_book.Open, _book.Pools, _paths.Totals);
-        if (!_book.Open.IsEmpty || Environment.TickCount64 < _nextLook)
+        UpdateCrashGuard();
+        _monitor.Update(_state.OpenFrontends, _state.Pools, _paths.Totals);
+        if (!_state.OpenFrontends.IsEmpty || Environment.TickCount64 < _nextPoll)
             return;
-        Follow(Look);
-        // Nobody needs it any more.
-        if (_reading.Sessions == 0)
+        RunConntrackAction(Poll);
+        // No frontend is open, so clean up once the last connection has ended.
+        if (_snapshot.Sessions == 0)
             Undo();
     }
 
-    private void Look()
+    private void Poll()
     {
         var start = Environment.TickCount64;
-        Volatile.Write(ref _nextLook, start + LookInterval);
+        Volatile.Write(ref _nextPoll, start + MinPollInterval);
         _counts.Read(_nft, _script!);
-        _book.LocalAddresses = LocalAddresses.All();
+        _state.LocalAddresses = LocalAddresses.All();
         var bypassing = new List<(byte Family, byte[] Id)>();
-        _reading = ForwardReading.Of(_book, _counts, bypassing);
+        _snapshot = ForwardingSnapshot.Of(_state, _counts, bypassing);
         if (bypassing.Count > 0)
-            TrackedConnections.Forget(bypassing);
+            TrackedConnections.DeleteEntries(bypassing);
         var end = Environment.TickCount64;
-        Volatile.Write(ref _nextLook, end + PauseAfter(end - start));
+        Volatile.Write(ref _nextPoll, end + PauseAfter(end - start));
     }
 
-    /// <summary>How long after a look the next one begins, in ms. A busy machine may have made that look long.</summary>
-    internal static long PauseAfter(long took) => Math.Clamp(took * ShareOfLooks, LookInterval, OldestReading);
+    /// <summary>The pause before the next poll, in ms. It is capped, because a busy host may have made the last poll slow.</summary>
+    internal static long PauseAfter(long took) => Math.Clamp(took * PollPauseFactor, MinPollInterval, MaxPollInterval);
 
     private void ReadPaths()
     {
         _paths.Read(_nft);
         if (_paths.HasOtherTraffic && _forwarding.Share())
-            _notice("IPv4 forwarding will stay on after this node stops, because other traffic uses it. Set net.ipv4.ip_forward = 1.");
+            _warn("IPv4 forwarding will stay on after this node stops, because other traffic uses it. Set net.ipv4.ip_forward = 1.");
     }
 
     private void Undo()
@@ -322,26 +327,26 @@ public sealed class KernelForwarding : IDisposable
             ReadPaths();
         _monitor.Clear();
         _ = _nft.TryRun($"delete table inet {ForwardScript.Table}\n", out _);
-        _states.Forget(_forwarding.State.What);
-        _states.Forget(_liberal.State.What);
-        _states.Forget(TableState);
+        _states.Remove(_forwarding.State.Description);
+        _states.Remove(_liberal.State.Description);
+        _states.Remove(TableState);
         _forwarding.Restore();
         _liberal.Restore();
         _script = null;
         _guard?.Watch([]);
     }
 
-    private void Guard()
+    private void UpdateCrashGuard()
     {
-        ImmutableArray<string> items = [.. _forwarding.GuardItems, .. _liberal.GuardItems, .. _nft.Owns ? [] : (string[])[$"inet:{ForwardScript.Table}"]];
+        ImmutableArray<string> items = [.. _forwarding.GuardItems, .. _liberal.GuardItems, .. _nft.OwnsTables ? [] : (string[])[$"inet:{ForwardScript.Table}"]];
         if (!items.IsEmpty)
             _guard ??= CrashGuard.TryStart(out _);
         _guard?.Watch(items);
     }
 
-    private void Say(string sentence)
+    private void WarnOnce(string message)
     {
-        if (_said != sentence)
-            _notice(_said = sentence);
+        if (_lastWarning != message)
+            _warn(_lastWarning = message);
     }
 }

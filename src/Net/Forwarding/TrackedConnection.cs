@@ -5,8 +5,7 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Forwarding;
 
 /// <summary>
-/// A connection that passes through this machine, as the kernel's connection tracking tells of it (linux/netfilter/nfnetlink_conntrack.h). It lives as long as the
-/// message does that it stands in.
+/// A conntrack entry (linux/netfilter/nfnetlink_conntrack.h). Valid only as long as the netlink message that contains it.
 /// </summary>
 internal readonly ref struct TrackedConnection
 {
@@ -29,17 +28,17 @@ internal readonly ref struct TrackedConnection
     private readonly ReadOnlySpan<byte> _attributes;
     private readonly byte _state;
 
-    /// <param name="body">Of the message: struct nfgenmsg and attributes.</param>
+    /// <param name="body">The message body: struct nfgenmsg and attributes.</param>
     public TrackedConnection(ReadOnlySpan<byte> body)
     {
         Family = body[0];
-        _attributes = body[TrackedConnections.HeadSize..];
+        _attributes = body[TrackedConnections.HeaderSize..];
         var original = NetlinkMessage.Find(_attributes, Original);
         var reply = NetlinkMessage.Find(_attributes, Reply);
         var ports = NetlinkMessage.Find(original, Ports);
         Protocol = NetlinkMessage.Find(ports, 1) is [var number, ..] ? number : (byte)0;
-        (Client, To) = (AddressIn(original, 1), AddressIn(original, 2));
-        (ClientPort, ToPort) = (PortIn(ports, 2), PortIn(ports, 3));
+        (Client, Destination) = (AddressIn(original, 1), AddressIn(original, 2));
+        (ClientPort, DestinationPort) = (PortIn(ports, 2), PortIn(ports, 3));
         Server = AddressIn(reply, 1);
         ServerPort = PortIn(NetlinkMessage.Find(reply, Ports), 2);
         _state = NetlinkMessage.Find(NetlinkMessage.Find(NetlinkMessage.Find(_attributes, ProtocolState), TcpState), 1) is [var state, ..] ? state : (byte)0;
@@ -54,26 +53,26 @@ internal readonly ref struct TrackedConnection
 
     public int ClientPort { get; }
 
-    /// <summary>Where the client sent its first packet.</summary>
-    public WireAddress To { get; }
+    /// <summary>The original destination of the client's first packet.</summary>
+    public WireAddress Destination { get; }
 
-    public int ToPort { get; }
+    public int DestinationPort { get; }
 
-    /// <summary>Who answers.</summary>
+    /// <summary>The source of the replies.</summary>
     public WireAddress Server { get; }
 
     public int ServerPort { get; }
 
-    /// <summary>A TCP connection that is established and not over.</summary>
+    /// <summary>True for an established TCP connection that has not closed.</summary>
     public bool IsOpen => Protocol == Tcp && _state is > SynSent and < TimeWait;
 
-    /// <summary>Another one answers than the client has asked.</summary>
-    public bool IsPassedOn => Server != To || ServerPort != ToPort;
+    /// <summary>True if replies come from another endpoint than the original destination (DNAT).</summary>
+    public bool IsTranslated => Server != Destination || ServerPort != DestinationPort;
 
-    /// <summary>It has no answer yet, or is of a protocol without an end: its next packet may as well begin a new one.</summary>
-    public bool MayBeginAnew => Protocol == Udp || _state == SynSent;
+    /// <summary>True for UDP, or for TCP without a reply yet. The next packet may then just as well start a new flow.</summary>
+    public bool IsRestartable => Protocol == Udp || _state == SynSent;
 
-    /// <summary>The attributes by which the kernel finds it again.</summary>
+    /// <summary>The attributes that identify the entry to the kernel.</summary>
     public byte[] Id
     {
         get
@@ -88,11 +87,11 @@ internal readonly ref struct TrackedConnection
         }
     }
 
-    private static WireAddress AddressIn(ReadOnlySpan<byte> tuple, ushort place)
+    private static WireAddress AddressIn(ReadOnlySpan<byte> tuple, ushort attribute)
     {
         var addresses = NetlinkMessage.Find(tuple, Addresses);
         // CTA_IP_V4_SRC and _DST are 1 and 2, those of IPv6 3 and 4.
-        var address = NetlinkMessage.Find(addresses, place) is { IsEmpty: false } v4 ? v4 : NetlinkMessage.Find(addresses, (ushort)(place + 2));
+        var address = NetlinkMessage.Find(addresses, attribute) is { IsEmpty: false } v4 ? v4 : NetlinkMessage.Find(addresses, (ushort)(attribute + 2));
         return address.Length is WireAddress.V4Size or WireAddress.V6Size ? WireAddress.Read(address) : default;
     }
 

@@ -6,20 +6,20 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Handover;
 
 /// <summary>
-/// How many TCP connections this machine has to its addresses. Many VIPs are asked about in the same moment: one look at the kernel's table
-/// after that is enough for all. One thread.
+/// Counts this host's TCP connections per local address. Many VIPs are queried at the same time, and one later scan of the kernel's table
+/// serves them all. Used by one thread.
 /// </summary>
-/// <param name="look">Counts by local address. The kernel goes through all of its table for it.</param>
-internal sealed class ConnectionCounts(Func<Dictionary<WireAddress, int>> look)
+/// <param name="countAll">Counts connections by local address, which scans the kernel's whole table.</param>
+internal sealed class ConnectionCounts(Func<Dictionary<WireAddress, int>> countAll)
 {
     private Dictionary<WireAddress, int> _counts = [];
     private long _countedAt;
 
-    /// <param name="asked">When the question arose (<see cref="Stopwatch.GetTimestamp"/>): an answer is not older.</param>
-    public int To(ImmutableArray<IpPrefix> addresses, long asked)
+    /// <param name="requestedAt">When the count was requested (<see cref="Stopwatch.GetTimestamp"/>). The result is never older.</param>
+    public int CountFor(ImmutableArray<IpPrefix> addresses, long requestedAt)
     {
-        if (_countedAt <= asked)
-            (_countedAt, _counts) = (Stopwatch.GetTimestamp(), look());
+        if (_countedAt <= requestedAt)
+            (_countedAt, _counts) = (Stopwatch.GetTimestamp(), countAll());
         return addresses.Sum(address => _counts.GetValueOrDefault(WireAddress.From(address.Address)));
     }
 }

@@ -6,62 +6,64 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Handover;
 
 /// <summary>
-/// What a planned move asks of the system, so that TCP connections outlive it: the old owner goes on receiving for an address that
-/// it no longer announces, and the new owner sends it the packets of connections that it did not see begin. Outlives the actor
-/// system. Any thread; calls return at once, and their results come from a thread of its own. None of them throws.
+/// The system operations that let TCP connections survive a planned move. The previous owner keeps receiving for an address that it no
+/// longer announces, and the new owner forwards to it the packets of connections that it did not see start. Outlives the actor system.
+/// Callable from any thread; calls return immediately, complete on a worker thread and never throw.
 /// </summary>
 public interface IHandoverNetwork : IDisposable
 {
-    /// <summary>Old owner: has this node receive for the addresses of a VIP whether or not its interface has them.</summary>
-    /// <param name="lifetime">After which the kernel ends that by itself, whatever has become of this process.</param>
-    /// <returns>How the new owner reaches this node; null: the system cannot do it, which has been said.</returns>
+    /// <summary>Previous owner: keeps receiving for a VIP's addresses, even when they are no longer on the interface.</summary>
+    /// <param name="lifetime">The time after which the kernel stops this automatically, even if the process has died.</param>
+    /// <returns>The addresses at which the new owner can reach this node; null on failure, which has been logged.</returns>
     Task<Neighbour?> KeepAsync(VipSettings vip, TimeSpan lifetime);
 
-    /// <summary>Old owner: undoes <see cref="KeepAsync"/>.</summary>
-    /// <param name="abort">Whether connections that are still open are ended, so that their clients hear of it at once.</param>
-    Task ForgetAsync(VipSettings vip, bool abort);
+    /// <summary>Previous owner: undoes <see cref="KeepAsync"/>.</summary>
+    /// <param name="abort">True to reset the remaining connections, so their clients notice immediately.</param>
+    Task StopKeepingAsync(VipSettings vip, bool abort);
 
-    /// <summary>Old owner: TCP connections of this node to the addresses of a VIP that are not over.</summary>
+    /// <summary>Previous owner: counts this node's open TCP connections to a VIP's addresses.</summary>
     Task<int> CountAsync(VipSettings vip);
 
     /// <summary>
-    /// New owner: from now on sends packets of TCP connections to a VIP to another node, except those of connections that this
-    /// node has or that begin from now on.
+    /// New owner: forwards a VIP's TCP packets to another node, except those of this node's existing and future connections.
     /// </summary>
-    /// <param name="lifetime">How long a connection that begins from now on is remembered.</param>
+    /// <param name="lifetime">How long a new connection is remembered.</param>
     /// <param name="isOwner">
-    /// Whether connections begin here already. Else those of this node are looked up anew: one may have ended, and its client have used the port again for
-    /// another at the present owner.
+    /// True if this node already accepts new connections. Otherwise its connections are looked up again, because one may have ended and its
+    /// client reused the port for a connection to the current owner.
     /// </param>
-    /// <returns>False: the system cannot do it, which has been said.</returns>
+    /// <returns>False on failure, which has been logged.</returns>
     Task<bool> RedirectAsync(VipSettings vip, Neighbour to, TimeSpan lifetime, bool isOwner);
 
     /// <summary>New owner: undoes <see cref="RedirectAsync"/>.</summary>
-    Task DirectAsync(VipSettings vip);
+    Task StopRedirectAsync(VipSettings vip);
 
-    /// <summary>Undoes everything that planned moves have in force; what spread VIPs need stays.</summary>
+    /// <summary>Undoes all state of planned moves. The state of spread VIPs remains.</summary>
     Task ResetAsync();
 
     /// <summary>
-    /// Hands packets to a spread VIP, for which this node receives by <see cref="KeepAsync"/>, to the nodes that hold their slots. It counts whenever they come
-    /// here, so a new owner has nothing to prepare.
+    /// Distributes the packets of a spread VIP, which this node receives through <see cref="KeepAsync"/>, to the holders of their slots.
+    /// The rules apply whenever packets arrive here, so a new owner needs no preparation.
     /// </summary>
-    /// <returns>Null, or why the system cannot do it: then this node takes all that comes.</returns>
-    Task<string?> SpreadAsync(VipSettings vip, SlotRules rules);
+    /// <returns>Null on success. Otherwise the error, and this node handles all packets itself.</returns>
+    Task<string?> SpreadAsync(VipSettings vip, SlotRouting routing);
 
-    /// <summary>A node has fallen silent: its slots go to their heirs (<see cref="SlotRules.Heirs"/>) at once. Other rules are to follow. Allocates little and holds no lock.</summary>
-    /// <param name="node">Its addresses.</param>
-    void Relieve(ImmutableArray<IPAddress> node);
+    /// <summary>
+    /// Immediately reassigns the slots of an unresponsive node to their successors (<see cref="SlotRouting.Successors"/>). A full routing update
+    /// must follow. Allocates little and takes no lock.
+    /// </summary>
+    /// <param name="node">The node's addresses.</param>
+    void FailOverSlots(ImmutableArray<IPAddress> node);
 
     /// <summary>Undoes <see cref="SpreadAsync"/> and <see cref="KeepAsync"/>.</summary>
-    Task GatherAsync(VipSettings vip);
+    Task StopSpreadAsync(VipSettings vip);
 }
 
-/// <summary>A node on the segment of a VIP.</summary>
-/// <param name="Address">Its own IPv4 address there; null: none.</param>
-/// <param name="LinkLocal">Its link-local IPv6 address there; null: none.</param>
+/// <summary>A node on a VIP's network segment.</summary>
+/// <param name="Address">Its own IPv4 address on the segment, or null.</param>
+/// <param name="LinkLocal">Its link-local IPv6 address on the segment, or null.</param>
 public sealed record Neighbour(IPAddress? Address, IPAddress? LinkLocal)
 {
-    /// <summary>Its hardware address there; default: not known.</summary>
+    /// <summary>Its MAC address on the segment; default if unknown.</summary>
     public MacAddress Mac { get; init; }
 }

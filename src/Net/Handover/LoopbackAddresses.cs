@@ -7,9 +7,9 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Handover;
 
 /// <summary>
-/// Addresses on the loopback interface, by which a machine receives for an address without announcing it. They bear the number of
-/// VRRP as their origin (IFA_PROTO, Linux 5.18), by which a later run of the process knows them, and a lifetime. As VIPs on other interfaces
-/// they are no source for the node's own connections (<see cref="NetlinkAddressTable"/>). One thread.
+/// Addresses on the loopback interface, which let a host receive for an address without announcing it. Each has a lifetime, and VRRP's
+/// protocol number as its origin (IFA_PROTO, Linux 5.18), by which a later run recognizes it. Like VIPs on other interfaces, they are never
+/// the source of the node's own connections (<see cref="NetlinkAddressTable"/>). Used by one thread.
 /// </summary>
 internal sealed class LoopbackAddresses : IDisposable
 {
@@ -22,10 +22,10 @@ internal sealed class LoopbackAddresses : IDisposable
 
     private readonly NetlinkSocket _socket = new();
     private readonly byte[] _buffer = new byte[32 * 1024];
-    private readonly Dictionary<IPAddress, long> _until = [];       // Stopwatch time, of what this run has added
+    private readonly Dictionary<IPAddress, long> _expiry = [];       // in Stopwatch time, for the addresses that this run has added
     private readonly HashSet<IPAddress> _foreign = [];
 
-    /// <summary>What is looked after while addresses are to be there.</summary>
+    /// <summary>The state to monitor while the addresses are needed.</summary>
     public KernelState State => new("addresses on lo, by which moved VIPs keep their connections", () => Missing().Count == 0, AddMissing);
 
     /// <summary>Adds an address, or restarts its lifetime. An address that the operator has put on lo is left as it is.</summary>
@@ -36,13 +36,13 @@ internal sealed class LoopbackAddresses : IDisposable
         var errno = Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Exclusive, address, seconds);
         if (errno == Errno.Exists && List().Any(entry => entry.IsPermanent && entry.Address.Equals(address)))
         {
-            _until.Remove(address);
+            _expiry.Remove(address);
             _foreign.Add(address);
             return 0;
         }
 
         _foreign.Remove(address);
-        _until[address] = Stopwatch.GetTimestamp() + (long)(lifetime.TotalSeconds * Stopwatch.Frequency);
+        _expiry[address] = Stopwatch.GetTimestamp() + (long)(lifetime.TotalSeconds * Stopwatch.Frequency);
         return errno == Errno.Exists
             ? Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace, address, seconds)
             : errno;
@@ -54,7 +54,7 @@ internal sealed class LoopbackAddresses : IDisposable
     {
         if (_foreign.Remove(address))
             return 0;
-        _until.Remove(address);
+        _expiry.Remove(address);
         var errno = Change(NetlinkMessage.DelAddress, 0, address, null);
         return errno == Errno.AddressNotAvailable ? 0 : errno;
     }
@@ -83,12 +83,12 @@ internal sealed class LoopbackAddresses : IDisposable
         return entries;
     }
 
-    /// <summary>What somebody else has removed, with the time that it has left.</summary>
+    /// <summary>The addresses that another program has removed, with their remaining lifetimes.</summary>
     private List<(IPAddress Address, TimeSpan Left)> Missing()
     {
         // Linux before 5.18 does not report an origin, so any entry with the address counts.
-        var (there, now) = (List().Select(entry => entry.Address).ToHashSet(), Stopwatch.GetTimestamp());
-        return [.. _until.Where(one => one.Value - now > Stopwatch.Frequency && !there.Contains(one.Key)).Select(one => (one.Key, Stopwatch.GetElapsedTime(now, one.Value)))];
+        var (present, now) = (List().Select(entry => entry.Address).ToHashSet(), Stopwatch.GetTimestamp());
+        return [.. _expiry.Where(one => one.Value - now > Stopwatch.Frequency && !present.Contains(one.Key)).Select(one => (one.Key, Stopwatch.GetElapsedTime(now, one.Value)))];
     }
 
     private string? AddMissing()
@@ -106,7 +106,7 @@ internal sealed class LoopbackAddresses : IDisposable
             _buffer, type, (ushort)(NetlinkMessage.Request | NetlinkMessage.Acknowledge | flags), NetlinkMessage.AddressSize);
         _buffer[NetlinkMessage.HeaderSize] = bytes.Length == 4 ? NetlinkMessage.Inet : NetlinkMessage.Inet6;
         _buffer[NetlinkMessage.HeaderSize + 1] = (byte)(bytes.Length * 8);
-        // It counts with IPv4 only.
+        // The scope matters only for IPv4.
         _buffer[NetlinkMessage.HeaderSize + 3] = NetlinkMessage.HostScope;
         MemoryMarshal.Write(_buffer.AsSpan(NetlinkMessage.HeaderSize + 4), Loopback);
         end = NetlinkMessage.Append(_buffer, end, NetlinkMessage.IfaLocal, bytes);
@@ -125,7 +125,7 @@ internal sealed class LoopbackAddresses : IDisposable
         var errno = _socket.Send(_buffer.AsSpan(0, end));
         if (errno != 0)
             return errno;
-        ReadOnlySpan<byte> answer = _buffer.AsSpan(0, Math.Max(0, _socket.Receive(_buffer)));
-        return NetlinkMessage.TryTake(ref answer, out var kind, out var body) && kind == NetlinkMessage.Error ? NetlinkMessage.ErrorOf(body) : 0;
+        ReadOnlySpan<byte> reply = _buffer.AsSpan(0, Math.Max(0, _socket.Receive(_buffer)));
+        return NetlinkMessage.TryReadNext(ref reply, out var kind, out var body) && kind == NetlinkMessage.Error ? NetlinkMessage.ErrorOf(body) : 0;
     }
 }

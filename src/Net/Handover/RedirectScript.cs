@@ -7,17 +7,17 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Handover;
 
 /// <summary>
-/// The rules of a new owner, as text for nft. They stand at the ingress of the interface (family netdev), before routing and the
-/// machine's own packet filter: there a packet can be handed to a neighbour as it is, so that neither forwarding, nor routes, nor
-/// connection tracking are needed. Each hand-over lowers the time to live, so that nothing can circle for ever.
+/// The nft script of a new owner. Its rules run at the interface's ingress hook (netdev family), before routing and the host's own packet
+/// filter. A packet can be passed to a neighbour there without IP forwarding, routes or conntrack. Each hop decrements the TTL, so packets
+/// cannot loop forever.
 /// </summary>
 internal static class RedirectScript
 {
-    /// <summary>Start of the names of all tables that this program makes.</summary>
+    /// <summary>The name prefix of all tables that this program creates.</summary>
     public const string Prefix = "haactors_";
 
-    // A connection beyond this many goes to the old owner, which takes it as long as it serves.
-    public const int MostFlows = 262_144;
+    // Connections beyond this number go to the previous owner, which accepts them as long as it is still serving.
+    public const int MaxFlows = 262_144;
 
     // Between raw (-300) and filter (0) of other tables' chains.
     public const int Priority = -200;
@@ -26,13 +26,11 @@ internal static class RedirectScript
     private const string Fragments = "fragments";
     private static readonly TimeSpan FragmentLifetime = TimeSpan.FromSeconds(2);
 
-    /// <summary>
-    /// Makes the table of a VIP, or gives one that is there another node to send to.
-    /// </summary>
-    /// <param name="flags">Of the table, see <see cref="Link.Nft.Flags"/>.</param>
-    /// <param name="device">Name of the interface.</param>
-    /// <param name="isOwner">Connections that it knows stay known.</param>
-    /// <param name="flows">What the machine has already.</param>
+    /// <summary>Returns the script that creates a VIP's table, or points an existing one to another node.</summary>
+    /// <param name="flags">The table flags; see <see cref="Link.Nft.Flags"/>.</param>
+    /// <param name="device">The interface name.</param>
+    /// <param name="isOwner">True to keep the connections that the table already knows.</param>
+    /// <param name="flows">The host's existing connections.</param>
     public static string Install(
         string table, string flags, string device, ImmutableArray<IpPrefix> addresses, Neighbour to, TimeSpan lifetime, bool isOwner, IEnumerable<TcpFlow> flows)
     {
@@ -65,7 +63,7 @@ internal static class RedirectScript
         void AddSet(string name, string type, TimeSpan timeout)
         {
             text.Append($"add set netdev {table} {name} {{ {type};"
-                + $" flags dynamic,timeout; timeout {(long)timeout.TotalSeconds}s; size {MostFlows}; }}\n");
+                + $" flags dynamic,timeout; timeout {(long)timeout.TotalSeconds}s; size {MaxFlows}; }}\n");
             if (!isOwner)
                 text.Append($"flush set netdev {table} {name}\n");
         }
@@ -97,10 +95,10 @@ internal static class RedirectScript
         yield return $"{hash.IsTcpError} {forward}";
     }
 
-    /// <summary>A connection as an element of the sets that know them.</summary>
+    /// <summary>Formats a connection as an element of the sets of known connections.</summary>
     public static string ElementOf(TcpFlow flow) => $"{flow.Client} . {flow.ClientPort} . {flow.Local} . {flow.LocalPort}";
 
-    /// <summary>Where a node takes packets of a family; null: it has no address there.</summary>
+    /// <summary>A node's next-hop address for a family, or null if it has none.</summary>
     public static string? GatewayOf(Neighbour node, bool isV4) =>
         (isV4 ? node.Address : node.LinkLocal is { } local ? new IPAddress(local.GetAddressBytes()) : null)?.ToString();
 

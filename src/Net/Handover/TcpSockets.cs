@@ -10,7 +10,8 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Handover;
 
 /// <summary>
-/// The TCP connections of this network namespace to one local address, from the kernel (sock_diag(7), linux/inet_diag.h), with those that it passes on to servers.
+/// Queries the kernel for this network namespace's TCP connections to a local address (sock_diag(7), linux/inet_diag.h), including those
+/// that it forwards to servers.
 /// </summary>
 internal static class TcpSockets
 {
@@ -19,7 +20,7 @@ internal static class TcpSockets
     private const ushort ByteCode = 1;          // INET_DIAG_REQ_BYTECODE
     private const byte SourceCondition = 7;     // INET_DIAG_BC_S_COND
     private const int RequestSize = 56;         // struct inet_diag_req_v2
-    private const int AnswerSize = 72;          // struct inet_diag_msg
+    private const int ReplySize = 72;          // struct inet_diag_msg
     private const int IdSize = 48;              // struct inet_diag_sockid
     private const byte Tcp = 6;
     private const byte FinWait2 = 5;            // TCP_FIN_WAIT2, linux/tcp_states.h
@@ -27,13 +28,13 @@ internal static class TcpSockets
     // ESTABLISHED, SYN_RECV, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK, CLOSING, NEW_SYN_RECV: data may still be on its way.
     private const uint OpenStates = (1 << 1) | (1 << 3) | (1 << 4) | (1 << 5) | (1 << 8) | (1 << 9) | (1 << 11) | (1 << 12);
 
-    /// <summary>Every connection to the address that is not over.</summary>
-    /// <exception cref="LinuxException">The kernel does not answer such questions.</exception>
-    public static List<TcpFlow> To(IPAddress local)
+    /// <summary>Lists the open connections to an address.</summary>
+    /// <exception cref="LinuxException">The kernel does not support the query.</exception>
+    public static List<TcpFlow> ListConnectionsTo(IPAddress local)
     {
         using var socket = new NetlinkSocket(protocol: NetlinkSocket.SocketDiagnosis);
         var flows = new List<TcpFlow>();
-        // A listener for all addresses of both families has its IPv4 connections among those of IPv6.
+        // The IPv4 connections of a dual-stack wildcard listener are listed under IPv6.
         if (local.AddressFamily == AddressFamily.InterNetwork)
             Collect(socket, NetlinkMessage.Inet, local, body => flows.Add(FlowIn(body)));
         Collect(socket, NetlinkMessage.Inet6, local, body => flows.Add(FlowIn(body)));
@@ -41,10 +42,8 @@ internal static class TcpSockets
         return flows;
     }
 
-    /// <summary>
-    /// How many connections there are to each local address. The kernel goes through all of its table for each question, however little that is about.
-    /// </summary>
-    /// <exception cref="LinuxException">The kernel does not answer such questions.</exception>
+    /// <summary>Counts the connections to each local address. Every query scans the kernel's whole table, however narrow it is.</summary>
+    /// <exception cref="LinuxException">The kernel does not support the query.</exception>
     public static Dictionary<WireAddress, int> Count()
     {
         using var socket = new NetlinkSocket(protocol: NetlinkSocket.SocketDiagnosis);
@@ -61,12 +60,15 @@ internal static class TcpSockets
         }
     }
 
-    /// <summary>Ends a connection with RST to the client; one that has ended meanwhile, or a kernel without the call, is no failure.</summary>
-    public static void End(TcpFlow flow)
+    /// <summary>
+    /// Aborts a connection with RST to the client. It is not an error if the connection has already ended or the kernel lacks the
+    /// operation.
+    /// </summary>
+    public static void Abort(TcpFlow flow)
     {
-        if (flow.IsPassedOn)
+        if (flow.IsTranslated)
         {
-            TrackedConnections.Forget([(flow.Family, flow.Id)]);
+            TrackedConnections.DeleteEntries([(flow.Family, flow.Id)]);
             return;
         }
 
@@ -79,8 +81,8 @@ internal static class TcpSockets
         _ = socket.Send(buffer.AsSpan(0, end));
     }
 
-    // Of all local addresses, if none is given.
-    private static void Collect(NetlinkSocket socket, byte family, IPAddress? local, Action<ReadOnlySpan<byte>> take)
+    // A null address selects all local addresses.
+    private static void Collect(NetlinkSocket socket, byte family, IPAddress? local, Action<ReadOnlySpan<byte>> onSocket)
     {
         var buffer = new byte[64 * 1024];
         var end = NetlinkMessage.Begin(buffer, ByFamily, NetlinkMessage.Request | NetlinkMessage.Dump, RequestSize);
@@ -89,8 +91,8 @@ internal static class TcpSockets
             end = NetlinkMessage.Append(buffer, end, ByteCode, ConditionOn(local));
         NetlinkDump.Read(socket, buffer, end, ByFamily, "SOCK_DIAG_BY_FAMILY", body =>
         {
-            if (body.Length >= AnswerSize && IsOpen(body))
-                take(body);
+            if (body.Length >= ReplySize && IsOpen(body))
+                onSocket(body);
         });
     }
 
@@ -101,14 +103,16 @@ internal static class TcpSockets
         MemoryMarshal.Write(message[(NetlinkMessage.HeaderSize + 4)..], OpenStates);
     }
 
-    /// <summary>A program of one step: struct inet_diag_bc_op and inet_diag_hostcond, accept if the local address is this one.</summary>
+    /// <summary>
+    /// Builds a one-step filter (struct inet_diag_bc_op and inet_diag_hostcond) that accepts sockets with this local address.
+    /// </summary>
     private static byte[] ConditionOn(IPAddress local)
     {
         var address = local.GetAddressBytes();
         var program = new byte[4 + 8 + address.Length];
         program[0] = SourceCondition;
-        program[1] = (byte)program.Length;                                              // where to go on if it holds: the end
-        MemoryMarshal.Write(program.AsSpan(2), (ushort)(program.Length + 4));           // beyond the end: no
+        program[1] = (byte)program.Length;                                              // jump on match: to the end, which accepts
+        MemoryMarshal.Write(program.AsSpan(2), (ushort)(program.Length + 4));           // jump on mismatch: past the end, which rejects
         program[4] = address.Length == 4 ? NetlinkMessage.Inet : NetlinkMessage.Inet6;
         program[5] = (byte)(address.Length * 8);
         MemoryMarshal.Write(program.AsSpan(8), -1);                                     // any port
@@ -116,7 +120,7 @@ internal static class TcpSockets
         return program;
     }
 
-    /// <summary>A socket in FIN_WAIT2 that no process has any more only waits for a client that may never answer.</summary>
+    /// <summary>An orphaned socket in FIN_WAIT2 does not count, as it only waits for a client that may never respond.</summary>
     private static bool IsOpen(ReadOnlySpan<byte> body) => body[1] != FinWait2 || MemoryMarshal.Read<uint>(body[68..]) != 0;
 
     private static TcpFlow FlowIn(ReadOnlySpan<byte> body)
@@ -134,11 +138,11 @@ internal static class TcpSockets
     }
 }
 
-/// <summary>One TCP connection as this machine has it.</summary>
-/// <param name="Family">AF_INET or AF_INET6, the socket's.</param>
-/// <param name="Id">struct inet_diag_sockid, or what connection tracking knows it by.</param>
+/// <summary>A TCP connection on this host.</summary>
+/// <param name="Family">The socket's family, AF_INET or AF_INET6.</param>
+/// <param name="Id">struct inet_diag_sockid, or the conntrack ID.</param>
 internal sealed record TcpFlow(byte Family, IPAddress Client, int ClientPort, IPAddress Local, int LocalPort, byte[] Id)
 {
-    /// <summary>No socket has it: the kernel passes it on to a server.</summary>
-    public bool IsPassedOn { get; init; }
+    /// <summary>True if the kernel forwards the connection to a server, so it has no socket.</summary>
+    public bool IsTranslated { get; init; }
 }

@@ -4,38 +4,40 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Health;
 
 /// <summary>
-/// What a server's agent has said so far: each word changes its part and leaves the rest (HAProxy configuration manual, <c>agent-check</c>).
+/// The accumulated state reported by a server's agent. Each keyword changes one part and leaves the rest (HAProxy configuration manual,
+/// <c>agent-check</c>).
 /// </summary>
-/// <param name="IsDown">It said down, failed or stopped, and not up since.</param>
+/// <param name="IsDown">The agent reported down, failed or stopped, and has not reported up since.</param>
 /// <param name="Weight">Percent of the configured weight, 0-25600.</param>
-/// <param name="MaxConnections">Instead of the configured; null: it said nothing of that.</param>
-/// <param name="Reason">The word that took it down, with what stood behind it; empty: it is not down.</param>
+/// <param name="MaxConnections">Overrides the configured limit; null if the agent has not set one.</param>
+/// <param name="Reason">The keyword that marked the server down, with its description; empty if it is not down.</param>
 public sealed record AgentState(bool IsDown, int Weight, int? MaxConnections, AdminState Admin, string Reason)
 {
-    // HAProxy: weights are at most 256, of a configured one of 1.
-    private const int MostWeight = 25_600;
+    // HAProxy's maximum weight of 256, as a percentage of a configured weight of 1.
+    private const int MaxWeightPercent = 25_600;
 
-    /// <summary>Before the first word.</summary>
+    /// <summary>The state before the first reply.</summary>
     public static AgentState Initial { get; } = new(false, 100, null, AdminState.Ready, "");
 
-    /// <summary>The state after one line of an agent: words with blanks or commas between them; what is behind '#' is a reason. Words that nobody
-    /// knows change nothing.</summary>
+    /// <summary>
+    /// Applies one reply line. Keywords are separated by spaces or commas, and text after '#' is a reason. Unknown keywords are ignored.
+    /// </summary>
     public AgentState After(string line)
     {
         var halves = line.Split('#', 2);
         var reason = halves.Length > 1 ? halves[1].Trim() : "";
         var state = this;
-        foreach (var word in halves[0].ToLowerInvariant().Split([' ', '\t', ',', '\r'], StringSplitOptions.RemoveEmptyEntries))
+        foreach (var keyword in halves[0].ToLowerInvariant().Split([' ', '\t', ',', '\r'], StringSplitOptions.RemoveEmptyEntries))
         {
-            state = word switch
+            state = keyword switch
             {
                 "up" => state with { IsDown = false, Reason = "" },
-                "down" or "failed" or "stopped" => state with { IsDown = true, Reason = reason.Length == 0 ? word : $"{word}: {reason}" },
+                "down" or "failed" or "stopped" => state with { IsDown = true, Reason = reason.Length == 0 ? keyword : $"{keyword}: {reason}" },
                 "ready" => state with { Admin = AdminState.Ready },
                 "drain" => state with { Admin = AdminState.Drain },
                 "maint" => state with { Admin = AdminState.Maint },
-                _ when word.EndsWith('%') && Number(word[..^1], out var percent) => state with { Weight = Math.Min(percent, MostWeight) },
-                _ when word.StartsWith("maxconn:", StringComparison.Ordinal) && Number(word[8..], out var most) => state with { MaxConnections = most },
+                _ when keyword.EndsWith('%') && TryParseNumber(keyword[..^1], out var percent) => state with { Weight = Math.Min(percent, MaxWeightPercent) },
+                _ when keyword.StartsWith("maxconn:", StringComparison.Ordinal) && TryParseNumber(keyword[8..], out var max) => state with { MaxConnections = max },
                 _ => state,
             };
         }
@@ -43,8 +45,8 @@ public sealed record AgentState(bool IsDown, int Weight, int? MaxConnections, Ad
         return state;
     }
 
-    /// <summary>A weight of 1-256 as it is with the agent's share, rounded up, at most 256.</summary>
+    /// <summary>Scales a configured weight (1-256) by the agent's percentage, rounded up and capped at 256.</summary>
     public int WeightOf(int configured) => (int)Math.Min(256, ((long)configured * Weight + 99) / 100);
 
-    private static bool Number(string text, out int number) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+    private static bool TryParseNumber(string text, out int number) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 }

@@ -5,26 +5,26 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Health;
 
-/// <summary>The little of a DNS message that a check needs (RFC 1035 section 4).</summary>
+/// <summary>The subset of the DNS message format that a health check needs (RFC 1035 section 4).</summary>
 internal static class DnsMessage
 {
     private const int HeaderSize = 12;
-    private const int MostLabel = 63;
-    private const int MostName = 255;
+    private const int MaxLabelLength = 63;
+    private const int MaxNameLength = 255;
     private const ushort Internet = 1;              // class IN
-    private const ushort Response = 0x8000;         // QR
-    private const ushort CutOff = 0x0200;           // TC
+    private const ushort ResponseFlag = 0x8000;         // QR
+    private const ushort TruncatedFlag = 0x0200;           // TC
     private const ushort RecursionDesired = 0x0100; // RD
-    private const int MostRecords = 256;            // 64 kB of small records have more; no answer in use has
+    private const int MaxRecords = 256;            // 64 kB could hold more small records, but no real reply does
 
-    /// <summary>What an answer says.</summary>
-    /// <param name="Data">Of each record of the type that was asked for, as an operator writes it.</param>
-    internal sealed record Answer(int Rcode, bool IsCutOff, IReadOnlyList<string> Data);
+    /// <summary>A parsed DNS reply.</summary>
+    /// <param name="Data">The data of each record of the queried type, in text form.</param>
+    internal sealed record Reply(int Rcode, bool IsTruncated, IReadOnlyList<string> Data);
 
-    /// <summary>A query for one name; asks for recursion, as clients of a resolver do.</summary>
+    /// <summary>Builds a query for one name. Requests recursion, as a resolver's clients do.</summary>
     public static byte[] Query(ushort id, string name, DnsType type)
     {
-        var bytes = new List<byte>(HeaderSize + MostName);
+        var bytes = new List<byte>(HeaderSize + MaxNameLength);
         Add(id);
         Add(RecursionDesired);
         Add(1);
@@ -44,42 +44,42 @@ internal static class DnsMessage
         void Add(ushort value) => bytes.AddRange([(byte)(value >> 8), (byte)value]);
     }
 
-    /// <summary>Reads what came; null: it is no answer to the query, whose id and question it must repeat.</summary>
-    /// <exception cref="ProbeFailure">It is, and is malformed.</exception>
-    public static Answer? Read(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> query, DnsType type)
+    /// <summary>Parses a reply. Returns null if it does not match the query's ID and question.</summary>
+    /// <exception cref="ProbeFailure">The reply matches but is malformed.</exception>
+    public static Reply? Read(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> query, DnsType type)
     {
         var question = query[HeaderSize..];
         if (bytes.Length < HeaderSize || !bytes[..2].SequenceEqual(query[..2]))
             return null;
-        var flags = Word(bytes, 2);
-        if ((flags & Response) == 0)
+        var flags = ReadUInt16(bytes, 2);
+        if ((flags & ResponseFlag) == 0)
             return null;
-        // A server that refuses or understood nothing may leave the question out.
+        // A server that refuses or cannot parse the query may omit the question.
         var rcode = flags & 0x0f;
-        var questions = Word(bytes, 4);
+        var questions = ReadUInt16(bytes, 4);
         if (questions == 0 && rcode != 0)
-            return new Answer(rcode, false, []);
-        if (questions != 1 || bytes.Length < HeaderSize + question.Length || !IsSame(bytes.Slice(HeaderSize, question.Length), question))
+            return new Reply(rcode, false, []);
+        if (questions != 1 || bytes.Length < HeaderSize + question.Length || !IsSameQuestion(bytes.Slice(HeaderSize, question.Length), question))
             return null;
 
-        var isCutOff = (flags & CutOff) != 0;
-        return new Answer(rcode, isCutOff, isCutOff ? [] : Records(bytes, HeaderSize + question.Length, type));
+        var isTruncated = (flags & TruncatedFlag) != 0;
+        return new Reply(rcode, isTruncated, isTruncated ? [] : ReadRecords(bytes, HeaderSize + question.Length, type));
     }
 
-    private static List<string> Records(ReadOnlySpan<byte> bytes, int at, DnsType type)
+    private static List<string> ReadRecords(ReadOnlySpan<byte> bytes, int at, DnsType type)
     {
         var found = new List<string>();
-        var count = Math.Min((int)Word(bytes, 6), MostRecords);
+        var count = Math.Min((int)ReadUInt16(bytes, 6), MaxRecords);
         for (var i = 0; i < count; i++)
         {
             at = SkipName(bytes, at);
             if (at + 10 > bytes.Length)
-                throw Broken();
-            int size = Word(bytes, at + 8);
+                throw Malformed();
+            int size = ReadUInt16(bytes, at + 8);
             var data = at + 10;
             if (data + size > bytes.Length)
-                throw Broken();
-            if (Word(bytes, at) == (ushort)type && Word(bytes, at + 2) == Internet)
+                throw Malformed();
+            if (ReadUInt16(bytes, at) == (ushort)type && ReadUInt16(bytes, at + 2) == Internet)
                 found.Add(DataOf(bytes, data, size, type));
             at = data + size;
         }
@@ -103,18 +103,18 @@ internal static class DnsMessage
             case DnsType.TXT:
                 return TextOf(bytes.Slice(at, size));
             default:
-                throw Broken();
+                throw Malformed();
         }
     }
 
-    /// <summary>Strings with their lengths in front, joined as SPF and others join them (RFC 7208 section 3.3).</summary>
+    /// <summary>Concatenates length-prefixed strings, as SPF and others do (RFC 7208 section 3.3).</summary>
     private static string TextOf(ReadOnlySpan<byte> data)
     {
         var text = new StringBuilder();
         for (var at = 0; at < data.Length; at += data[at] + 1)
         {
             if (at + 1 + data[at] > data.Length)
-                throw Broken();
+                throw Malformed();
             text.Append(Encoding.Latin1.GetString(data.Slice(at + 1, data[at])));
         }
 
@@ -128,22 +128,22 @@ internal static class DnsMessage
         while (true)
         {
             if (at >= bytes.Length)
-                throw Broken();
+                throw Malformed();
             int size = bytes[at];
             if (size == 0)
                 return string.Join('.', labels);
-            if (size > MostLabel)
+            if (size > MaxLabelLength)
             {
-                // A pointer leads to an earlier place only, so this ends.
-                if (size < 0xc0 || at + 1 >= bytes.Length || (Word(bytes, at) & 0x3fff) >= at)
-                    throw Broken();
-                at = Word(bytes, at) & 0x3fff;
+                // A pointer may only point backwards, so the loop terminates.
+                if (size < 0xc0 || at + 1 >= bytes.Length || (ReadUInt16(bytes, at) & 0x3fff) >= at)
+                    throw Malformed();
+                at = ReadUInt16(bytes, at) & 0x3fff;
                 continue;
             }
 
             length += size + 1;
-            if (at + 1 + size > bytes.Length || length > MostName)
-                throw Broken();
+            if (at + 1 + size > bytes.Length || length > MaxNameLength)
+                throw Malformed();
             labels.Add(Encoding.Latin1.GetString(bytes.Slice(at + 1, size)));
             at += size + 1;
         }
@@ -154,22 +154,22 @@ internal static class DnsMessage
         while (true)
         {
             if (at >= bytes.Length)
-                throw Broken();
+                throw Malformed();
             if (bytes[at] == 0)
                 return at + 1;
             if (bytes[at] >= 0xc0)
                 return at + 2;
-            if (bytes[at] > MostLabel)
-                throw Broken();
+            if (bytes[at] > MaxLabelLength)
+                throw Malformed();
             at += bytes[at] + 1;
         }
     }
 
-    /// <summary>Names are equal whatever the case (RFC 1035 section 2.3.3); type and class behind them have no letters.</summary>
-    private static bool IsSame(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
+    /// <summary>Compares the names case-insensitively (RFC 1035 section 2.3.3), and the type and class after them exactly.</summary>
+    private static bool IsSameQuestion(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other) =>
         Ascii.EqualsIgnoreCase(one[..^4], other[..^4]) && one[^4..].SequenceEqual(other[^4..]);
 
-    private static ushort Word(ReadOnlySpan<byte> bytes, int at) => BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]);
+    private static ushort ReadUInt16(ReadOnlySpan<byte> bytes, int at) => BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]);
 
-    private static ProbeFailure Broken() => ProbeFailure.Malformed("a broken DNS message");
+    private static ProbeFailure Malformed() => ProbeFailure.Malformed("a broken DNS message");
 }

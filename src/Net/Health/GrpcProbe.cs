@@ -6,13 +6,13 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Health;
 
-/// <summary>Asks a server by gRPC's own protocol for health checks, in the only stream of an HTTP/2 connection (RFC 9113).</summary>
+/// <summary>Checks a server with the gRPC health checking protocol, on a single HTTP/2 stream (RFC 9113).</summary>
 internal sealed class GrpcProbe(CheckSettings check, GrpcProbeSettings grpc, ProbeTarget server, TimeProvider time)
     : Probe(check, server, time)
 {
     private const int OnlyStream = 1;
-    private const int MostNumbers = 16;             // of a field, beside its texts
-    private const byte ServiceKey = 1 << 3 | 2;     // field 1, a text (grpc/health/v1/health.proto, HealthCheckRequest)
+    private const int MaxFieldOverhead = 16;             // bytes in addition to the name and value
+    private const byte ServiceKey = 1 << 3 | 2;     // field 1, string (grpc/health/v1/health.proto, HealthCheckRequest)
 
     private readonly TlsClient? _tls = grpc.Tls is null ? null : new TlsClient(grpc.Tls, server, time, SslApplicationProtocol.Http2);
 
@@ -30,29 +30,29 @@ internal sealed class GrpcProbe(CheckSettings check, GrpcProbeSettings grpc, Pro
             .. Field("te", "trailers"),
             .. Field("user-agent", "haactors"),
         ]),
-        .. Frame(FrameType.Data, FrameFlags.EndStream, OnlyStream, Question(grpc.Service)),
+        .. Frame(FrameType.Data, FrameFlags.EndStream, OnlyStream, BuildRequestMessage(grpc.Service)),
     ];
 
-    protected override async Task<(ProbeCode Code, string Detail)> ExamineAsync(ProbeConnection connection, CancellationToken cancel)
+    protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {
         if (_tls is not null)
             await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
         await connection.SendAsync(_request, cancel).ConfigureAwait(false);
-        var (answers, answer) = (new AnswerReader(connection), new GrpcAnswer());
-        for (var isFirst = true; !answer.IsWhole; isFirst = false)
+        var (reader, response) = (new ReplyReader(connection), new GrpcHealthResponse());
+        for (var isFirst = true; !response.IsComplete; isFirst = false)
         {
-            var head = await answers.ExactlyAsync(FrameHeader.Size, cancel).ConfigureAwait(false);
+            var head = await reader.ReadExactlyAsync(FrameHeader.Size, cancel).ConfigureAwait(false);
             var frame = FrameHeader.Read(head);
-            if (frame.Judge() != Http2Error.None || isFirst && frame.Type != FrameType.Settings)
+            if (frame.Validate() != Http2Error.None || isFirst && frame.Type != FrameType.Settings)
                 throw ProbeFailure.Malformed($"not HTTP/2: {ProbeText.Printable(head)}");
-            var payload = await answers.ExactlyAsync(frame.Length, cancel).ConfigureAwait(false);
+            var payload = await reader.ReadExactlyAsync(frame.Length, cancel).ConfigureAwait(false);
             if (frame.Type is not (FrameType.Settings or FrameType.Ping))
-                answer.Take(frame, payload);
+                response.ProcessFrame(frame, payload);
             else if (!frame.Has(FrameFlags.Ack))
                 await connection.SendAsync(Frame(frame.Type, FrameFlags.Ack, 0, frame.Type == FrameType.Ping ? payload : []), cancel).ConfigureAwait(false);
         }
 
-        return answer.Judge();
+        return response.Evaluate();
     }
 
     private static byte[] Frame(FrameType type, FrameFlags flags, int stream, byte[] payload)
@@ -64,19 +64,21 @@ internal sealed class GrpcProbe(CheckSettings check, GrpcProbeSettings grpc, Pro
 
     private static byte[] Field(string name, string value)
     {
-        var field = new byte[name.Length + value.Length + MostNumbers];
+        var field = new byte[name.Length + value.Length + MaxFieldOverhead];
         HpackEncoder.TryWrite(Encoding.ASCII.GetBytes(name), Encoding.ASCII.GetBytes(value), field, out var written);
         return field[..written];
     }
 
-    /// <summary>A message that is not compressed: four bytes of length, then what protobuf makes of the name, which is nothing if there is none.</summary>
-    private static byte[] Question(string service)
+    /// <summary>
+    /// Builds an uncompressed message: four length bytes, then the protobuf-encoded service name, which is omitted if empty.
+    /// </summary>
+    private static byte[] BuildRequestMessage(string service)
     {
         var message = new MemoryStream();
         using (var writer = new BinaryWriter(message))
         {
             writer.Write(ServiceKey);
-            writer.Write(service);      // behind its length in groups of 7 bits, as protobuf has it
+            writer.Write(service);      // prefixed with its length as a varint, as protobuf requires
         }
 
         var bytes = service.Length == 0 ? [] : message.ToArray();

@@ -4,20 +4,20 @@ using System.Text;
 namespace HaActors.Net.Health;
 
 /// <summary>
-/// Takes a response's body out of the bytes that follow its head: by length, in chunks, or until the connection ends (RFC 9112 section 6.3).
-/// Each byte is looked at once, however small the pieces are.
+/// Extracts a response body, delimited by length, by chunks or by the end of the connection (RFC 9112 section 6.3). Each byte is processed
+/// once, however fragmented the input is.
 /// </summary>
 internal sealed class HttpBody
 {
-    private const int LongestSizeLine = 1024;   // a chunk's size with its extensions
+    private const int MaxSizeLineLength = 1024;   // a chunk's size with its extensions
 
     private readonly MemoryStream _bytes = new();
     private readonly StringBuilder _line = new();
     private readonly bool _isChunked;
     private bool _inTrailer;
 
-    // Bytes to come of the body or of the chunk; -1: until the connection ends, or a chunk's size is to be read.
-    private long _left = -1;
+    // Remaining bytes of the body or chunk. -1 means until the connection closes, or that a chunk size comes next.
+    private long _remaining = -1;
 
     /// <param name="head">The final head, from the status line to the empty line.</param>
     /// <param name="isEmpty">Whether request or status allow no body (HEAD, 204, 304).</param>
@@ -35,59 +35,58 @@ internal sealed class HttpBody
                     _isChunked = true;
                     break;
                 case "content-length":
-                    if (!long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _left))
+                    if (!long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _remaining))
                         throw ProbeFailure.Malformed($"not a Content-Length: {ProbeText.Printable(value)}");
                     break;
             }
         }
 
-        // Chunks go before a length (RFC 9112 section 6.3, rule 3).
+        // Chunked encoding takes precedence over a length (RFC 9112 section 6.3, rule 3).
         if (_isChunked)
-            _left = -1;
-        IsWhole = isEmpty || _left == 0;
+            _remaining = -1;
+        IsComplete = isEmpty || _remaining == 0;
     }
 
-    /// <summary>Nothing more belongs to it.</summary>
-    public bool IsWhole { get; private set; }
+    public bool IsComplete { get; private set; }
 
-    /// <summary>Whether the connection's end is the body's end.</summary>
-    public bool EndsWithConnection => !_isChunked && _left < 0;
+    /// <summary>True if closing the connection ends the body.</summary>
+    public bool EndsWithConnection => !_isChunked && _remaining < 0;
 
-    /// <summary>What has come so far; bytes that are not UTF-8 as replacement characters.</summary>
+    /// <summary>The body so far, with replacement characters for invalid UTF-8.</summary>
     public string Text => Encoding.UTF8.GetString(_bytes.GetBuffer(), 0, (int)_bytes.Length);
 
-    /// <summary>Takes the next bytes.</summary>
-    /// <exception cref="ProbeFailure">They are no chunks though the head says so.</exception>
+    /// <summary>Processes the next bytes.</summary>
+    /// <exception cref="ProbeFailure">The chunked encoding is invalid.</exception>
     public void Add(ReadOnlySpan<byte> bytes)
     {
-        while (!bytes.IsEmpty && !IsWhole)
+        while (!bytes.IsEmpty && !IsComplete)
         {
-            if (_isChunked && _left < 0)
+            if (_isChunked && _remaining < 0)
             {
-                TakeSize(bytes[0]);
+                ProcessLineByte(bytes[0]);
                 bytes = bytes[1..];
                 continue;
             }
 
-            var taken = _left < 0 ? bytes.Length : (int)Math.Min(_left, bytes.Length);
+            var taken = _remaining < 0 ? bytes.Length : (int)Math.Min(_remaining, bytes.Length);
             _bytes.Write(bytes[..taken]);
             bytes = bytes[taken..];
-            if (_left >= 0)
-                _left -= taken;
-            if (_left == 0)
-                IsWhole = !_isChunked;
-            if (_left == 0 && _isChunked)
-                _left = -1;
+            if (_remaining >= 0)
+                _remaining -= taken;
+            if (_remaining == 0)
+                IsComplete = !_isChunked;
+            if (_remaining == 0 && _isChunked)
+                _remaining = -1;
         }
     }
 
-    /// <summary>A line before a chunk, behind it (empty), or of the trailer.</summary>
-    private void TakeSize(byte next)
+    /// <summary>Processes a byte of a chunk size line, of the empty line after a chunk, or of the trailer.</summary>
+    private void ProcessLineByte(byte next)
     {
         if (next != '\n')
         {
             _line.Append((char)next);
-            if (_line.Length > LongestSizeLine)
+            if (_line.Length > MaxSizeLineLength)
                 throw ProbeFailure.Malformed("a chunk's size has no end");
             return;
         }
@@ -95,7 +94,7 @@ internal sealed class HttpBody
         var line = _line.ToString().TrimEnd('\r');
         _line.Clear();
         if (_inTrailer)
-            IsWhole = line.Length == 0;
+            IsComplete = line.Length == 0;
         else if (line.Length == 0 && _bytes.Length > 0)
             return;
         else if (!long.TryParse(line.Split(';')[0].Trim(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var size) || size < 0)
@@ -103,6 +102,6 @@ internal sealed class HttpBody
         else if (size == 0)
             _inTrailer = true;
         else
-            _left = size;
+            _remaining = size;
     }
 }

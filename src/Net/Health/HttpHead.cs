@@ -9,22 +9,22 @@ internal enum HttpHeadState
     /// <summary>The final head is complete.</summary>
     Whole,
 
-    /// <summary>No HTTP/1.x response begins like this.</summary>
+    /// <summary>The data is not an HTTP/1.x response.</summary>
     Bad,
 }
 
-/// <summary>The head of an HTTP/1.x response as far as a check needs it.</summary>
-/// <param name="Status">100-599; 0 unless whole.</param>
-/// <param name="StatusLine">The first line, or what there is of it, with unprintable bytes as '?'.</param>
-/// <param name="Start">Where the final head begins.</param>
-/// <param name="End">Where it ends and the body begins; 0 unless whole.</param>
+/// <summary>The parts of an HTTP/1.x response head that a health check needs.</summary>
+/// <param name="Status">100-599; 0 unless the head is complete.</param>
+/// <param name="StatusLine">The first line, possibly partial, with unprintable bytes as '?'.</param>
+/// <param name="Start">The offset of the final head.</param>
+/// <param name="End">The offset of the body; 0 unless the head is complete.</param>
 internal readonly record struct HttpHead(HttpHeadState State, int Status, string StatusLine, int Start = 0, int End = 0)
 {
-    private const int StatusLineLeast = 12;     // "HTTP/1.1 200"
+    private const int MinStatusLineLength = 12;     // "HTTP/1.1 200"
 
     /// <summary>
-    /// Reads a status line strictly as RFC 9112 section 4 has it, <c>HTTP/1.x SP 3DIGIT [SP reason]</c>, then looks for the empty line that ends
-    /// the head. Lines may end in a bare LF (section 2.2). Heads of status 1xx other than 101 are passed over.
+    /// Parses a status line strictly according to RFC 9112 section 4, <c>HTTP/1.x SP 3DIGIT [SP reason]</c>, then finds the empty line that
+    /// ends the head. Lines may end in a bare LF (section 2.2). 1xx heads other than 101 are skipped.
     /// </summary>
     public static HttpHead Parse(ReadOnlySpan<byte> bytes)
     {
@@ -33,7 +33,7 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
         {
             var lineEnd = bytes.IndexOf((byte)'\n');
             var line = lineEnd < 0 ? bytes : TrimReturn(bytes[..lineEnd]);
-            if (!StartsRight(line, whole: lineEnd >= 0))
+            if (!MatchesStatusLine(line, isComplete: lineEnd >= 0))
                 return new HttpHead(HttpHeadState.Bad, 0, ProbeText.Printable(line));
             var end = lineEnd < 0 ? -1 : EndOfHead(bytes, lineEnd + 1);
             if (end < 0)
@@ -48,10 +48,10 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
     }
 
     /// <summary>Whether a line, or its beginning, fits the form of a status line.</summary>
-    private static bool StartsRight(ReadOnlySpan<byte> line, bool whole)
+    private static bool MatchesStatusLine(ReadOnlySpan<byte> line, bool isComplete)
     {
         var form = "HTTP/1.d ddd"u8;
-        if (whole && line.Length < StatusLineLeast)
+        if (isComplete && line.Length < MinStatusLineLength)
             return false;
         for (var i = 0; i < Math.Min(line.Length, form.Length); i++)
         {
@@ -63,10 +63,10 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
         // Status codes are 100-599 (RFC 9110 section 15).
         if (line.Length > 9 && line[9] is < (byte)'1' or > (byte)'5')
             return false;
-        return line.Length <= StatusLineLeast || line[StatusLineLeast] == ' ' || (!whole && line[StatusLineLeast] == '\r');
+        return line.Length <= MinStatusLineLength || line[MinStatusLineLength] == ' ' || (!isComplete && line[MinStatusLineLength] == '\r');
     }
 
-    /// <summary>Where the byte after the empty line is; -1 if there is none yet.</summary>
+    /// <summary>The offset after the empty line; -1 if there is none yet.</summary>
     private static int EndOfHead(ReadOnlySpan<byte> bytes, int lineStart)
     {
         while (true)

@@ -5,32 +5,34 @@ namespace HaActors.Net.Health;
 /// <summary>One kind of check against one server. Safe to run again as soon as the last run ended.</summary>
 public interface IProbe
 {
-    /// <summary>Runs once. Never throws; a limit or a cancellation is a result. Ends by the check's timeout at the latest; a program, by its
-    /// further limits.</summary>
+    /// <summary>
+    /// Runs the probe once. Never throws: a timeout or cancellation is returned as a result. Completes within the check's timeout, or for a
+    /// program within its additional kill timeouts.
+    /// </summary>
     Task<ProbeResult> RunAsync(CancellationToken cancel);
 }
 
-/// <summary>Makes probes; the seam for tests of the actors.</summary>
+/// <summary>Creates probes. Actor tests replace it.</summary>
 public interface IProbeFactory
 {
     /// <param name="backend">Name of the server's backend.</param>
     IProbe Create(string backend, CheckSettings check, ServerSettings server);
 
-    /// <summary>A question to the agent of a server; its answer is the detail of a success.</summary>
-    /// <param name="check">Of the question, for its limit.</param>
+    /// <summary>Creates a probe that queries a server's agent. The agent's reply is the detail of a successful result.</summary>
+    /// <param name="check">Supplies the timeout.</param>
     IProbe CreateAgent(CheckSettings check, AgentSettings agent, ServerSettings server);
 }
 
 /// <summary>HAProxy's check result codes (its management guide, field <c>check_status</c>).</summary>
 public enum ProbeCode
 {
-    /// <summary>No probe has ended yet.</summary>
+    /// <summary>No probe has completed yet.</summary>
     Unknown,
 
     /// <summary>Connected.</summary>
     L4OK,
 
-    /// <summary>No connection within the limit.</summary>
+    /// <summary>The connection attempt timed out.</summary>
     L4TOUT,
 
     /// <summary>Connection refused, unreachable, or the name did not resolve.</summary>
@@ -39,50 +41,50 @@ public enum ProbeCode
     /// <summary>The TLS handshake was completed.</summary>
     L6OK,
 
-    /// <summary>Connected, but no end of the TLS handshake within the limit.</summary>
+    /// <summary>Connected, but the TLS handshake timed out.</summary>
     L6TOUT,
 
-    /// <summary>The TLS handshake failed, or the certificate is not good.</summary>
+    /// <summary>The TLS handshake failed, or the certificate is invalid.</summary>
     L6RSP,
 
-    /// <summary>Answered as expected.</summary>
+    /// <summary>The response was as expected.</summary>
     L7OK,
 
-    /// <summary>Connected, but no whole answer within the limit.</summary>
+    /// <summary>Connected, but the response timed out.</summary>
     L7TOUT,
 
-    /// <summary>The answer breaks the protocol, or the connection ended early.</summary>
+    /// <summary>The response violates the protocol, or the connection closed early.</summary>
     L7RSP,
 
-    /// <summary>The answer says that the service is not well.</summary>
+    /// <summary>The response reports that the service is unhealthy.</summary>
     L7STS,
 
-    /// <summary>The program ended with exit code 0.</summary>
+    /// <summary>The program exited with code 0.</summary>
     PROCOK,
 
-    /// <summary>The program did not end within the limit.</summary>
+    /// <summary>The program timed out.</summary>
     PROCTOUT,
 
-    /// <summary>The program ended with another exit code, or could not be started.</summary>
+    /// <summary>The program exited with another code, or could not be started.</summary>
     PROCERR,
 
-    /// <summary>Answered that it works, and wants no new sessions.</summary>
+    /// <summary>The server works but asks for no new sessions.</summary>
     L7OKC,
 
-    /// <summary>This machine could not make the connection: it has no descriptor, port or memory for it. Says nothing of the server.</summary>
+    /// <summary>This host lacks a descriptor, port or memory for the connection. The server's state is unknown.</summary>
     SOCKERR,
 }
 
-/// <summary>Outcome of one probe.</summary>
-/// <param name="Detail">Status line or system error, at most 80 characters; empty: nothing to add.</param>
-/// <param name="Duration">From start to verdict.</param>
+/// <summary>The result of one probe.</summary>
+/// <param name="Detail">The status line or system error, at most 80 characters; may be empty.</param>
+/// <param name="Duration">The time from start to result.</param>
 public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpan Duration)
 {
-    /// <summary>What a detail begins with when a probe went well but found something that will need attention.</summary>
-    public const string WarningMark = "warning: ";
+    /// <summary>The prefix of the detail when a probe succeeded but found something that will need attention.</summary>
+    public const string WarningPrefix = "warning: ";
 
-    /// <summary>That, without the rest of the detail; empty: nothing.</summary>
-    public string Warning => Detail is not null && Detail.StartsWith(WarningMark, StringComparison.Ordinal) ? Detail.Split(';')[0][WarningMark.Length..] : "";
+    /// <summary>The warning without the rest of the detail; empty if there is none.</summary>
+    public string Warning => Detail is not null && Detail.StartsWith(WarningPrefix, StringComparison.Ordinal) ? Detail.Split(';')[0][WarningPrefix.Length..] : "";
 
     /// <summary>Whether the result counts towards rise.</summary>
     public bool Ok => Code is ProbeCode.L4OK or ProbeCode.L6OK or ProbeCode.L7OK or ProbeCode.L7OKC or ProbeCode.PROCOK;

@@ -8,8 +8,8 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Health;
 
 /// <summary>
-/// One ICMP echo (RFC 792, RFC 4443). Sent through the kernel's ping socket where net.ipv4.ping_group_range lets this process have one, else
-/// through a raw socket, which takes CAP_NET_RAW.
+/// Sends one ICMP echo request (RFC 792, RFC 4443). Uses a ping socket if net.ipv4.ping_group_range allows it, and otherwise a raw socket,
+/// which requires CAP_NET_RAW.
 /// </summary>
 internal sealed class IcmpProbe(CheckSettings check, ProbeTarget server, TimeProvider time) : TimedProbe(check, time)
 {
@@ -19,33 +19,33 @@ internal sealed class IcmpProbe(CheckSettings check, ProbeTarget server, TimePro
     private const byte Reply6 = 129;
     private const int HeaderSize = 8;
     private const int CookieSize = 16;
-    private const int LargestReply = 256;
+    private const int MaxReplySize = 256;
 
     protected override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
     {
         using var socket = await server.ConnectAsync(Open, cancel).ConfigureAwait(false);
         var is6 = socket.AddressFamily == AddressFamily.InterNetworkV6;
-        var request = Request(is6);
+        var request = BuildRequest(is6);
         await socket.SendAsync(request, cancel).ConfigureAwait(false);
-        var reply = new byte[LargestReply];
+        var reply = new byte[MaxReplySize];
         while (true)
         {
-            var got = await socket.ReceiveAsync(reply, cancel).ConfigureAwait(false);
-            // A raw IPv4 socket shows the IP header, and the answers to other processes' echoes.
-            var skip = !is6 && socket.SocketType == SocketType.Raw && got > 0 ? (reply[0] & 0x0f) * 4 : 0;
-            if (Answers(reply.AsSpan(Math.Min(skip, got), got - Math.Min(skip, got)), request, is6))
+            var received = await socket.ReceiveAsync(reply, cancel).ConfigureAwait(false);
+            // A raw IPv4 socket includes the IP header, and also receives replies for other processes.
+            var skip = !is6 && socket.SocketType == SocketType.Raw && received > 0 ? (reply[0] & 0x0f) * 4 : 0;
+            if (IsReplyTo(reply.AsSpan(Math.Min(skip, received), received - Math.Min(skip, received)), request, is6))
                 return (ProbeCode.L4OK, "");
         }
     }
 
-    /// <summary>A type that answers ours, and the bytes that nobody else can have known.</summary>
-    internal static bool Answers(ReadOnlySpan<byte> reply, ReadOnlySpan<byte> request, bool is6) =>
+    /// <summary>Whether the packet is an echo reply with the request's random cookie.</summary>
+    internal static bool IsReplyTo(ReadOnlySpan<byte> reply, ReadOnlySpan<byte> request, bool is6) =>
         reply.Length >= HeaderSize + CookieSize
         && reply[0] == (is6 ? Reply6 : Reply4) && reply[1] == 0
         && reply.Slice(HeaderSize, CookieSize).SequenceEqual(request[HeaderSize..]);
 
     /// <summary>Type, code, checksum, identifier and sequence (the kernel sets a ping socket's own identifier), then 16 random bytes.</summary>
-    private static byte[] Request(bool is6)
+    private static byte[] BuildRequest(bool is6)
     {
         var request = new byte[HeaderSize + CookieSize];
         RandomNumberGenerator.Fill(request.AsSpan(4));

@@ -6,16 +6,16 @@ namespace HaActors.Net.Health;
 internal sealed class ImapProbe(CheckSettings check, MailProbeSettings mail, ProbeTarget server, TimeProvider time)
     : MailProbe(check, mail, server, time)
 {
-    // One command is under way at a time, so that one tag will do.
+    // Only one command is outstanding at a time, so one tag is enough.
     private const string Tag = "ha ";
 
     protected override string StartTlsCommand => Tag + "STARTTLS";
 
     protected override string QuitCommand => Tag + "LOGOUT";
 
-    protected override async Task<string> GreetingAsync(AnswerReader answers, CancellationToken cancel)
+    protected override async Task<string> ReadGreetingAsync(ReplyReader reader, CancellationToken cancel)
     {
-        var line = await answers.LineAsync(cancel).ConfigureAwait(false);
+        var line = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
         if (Starts(line, "* OK") || Starts(line, "* PREAUTH"))
             return line;
         throw Starts(line, "* BYE")
@@ -23,16 +23,16 @@ internal sealed class ImapProbe(CheckSettings check, MailProbeSettings mail, Pro
             : ProbeFailure.Malformed($"not an IMAP greeting: {ProbeText.Printable(line)}");
     }
 
-    protected override Task IntroduceAsync(AnswerReader answers, CancellationToken cancel) => Task.CompletedTask;
+    protected override Task SendHelloAsync(ReplyReader reader, CancellationToken cancel) => Task.CompletedTask;
 
-    protected override Task LogInAsync(AnswerReader answers, Login login, CancellationToken cancel) =>
-        AskAsync(answers, $"{Tag}LOGIN {Quoted(login.User)} {Quoted(login.Password)}", cancel);
+    protected override Task LogInAsync(ReplyReader reader, Login login, CancellationToken cancel) =>
+        SendCommandAsync(reader, $"{Tag}LOGIN {Quoted(login.User)} {Quoted(login.Password)}", cancel);
 
-    protected override async Task<string> AnswerAsync(AnswerReader answers, CancellationToken cancel)
+    protected override async Task<string> ReadReplyAsync(ReplyReader reader, CancellationToken cancel)
     {
         while (true)
         {
-            var line = await answers.LineAsync(cancel).ConfigureAwait(false);
+            var line = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
             if (Starts(line, Tag + "OK"))
                 return line;
             if (Starts(line, Tag + "NO") || Starts(line, Tag + "BAD"))

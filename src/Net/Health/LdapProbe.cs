@@ -4,13 +4,13 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Health;
 
-/// <summary>LDAP version 3: StartTLS if asked for, a simple bind, unbind (RFC 4511 sections 4.2, 4.3 and 4.14).</summary>
+/// <summary>LDAP version 3: StartTLS if configured, a simple bind, unbind (RFC 4511 sections 4.2, 4.3 and 4.14).</summary>
 internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, ProbeTarget server, TimeProvider time)
     : Probe(check, server, time)
 {
     private const int Version = 3;
     private const int Success = 0;
-    private const int MostLengthBytes = 4;      // of Active Directory, whatever the length
+    private const int MaxLengthBytes = 4;      // Active Directory always uses four
 
     private const byte Sequence = 0x30;
 
@@ -24,40 +24,40 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
 
     private readonly TlsClient? _tls = ldap.Tls is null ? null : new TlsClient(ldap.Tls, server, time);
 
-    protected override async Task<(ProbeCode Code, string Detail)> ExamineAsync(ProbeConnection connection, CancellationToken cancel)
+    protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {
         if (ldap.Use == TlsUse.Implicit)
             await connection.StartTlsAsync(_tls!, cancel).ConfigureAwait(false);
-        var answers = new AnswerReader(connection);
+        var reader = new ReplyReader(connection);
         var message = 1;
         if (ldap.Use == TlsUse.StartTls)
         {
             await connection.SendAsync(StartTls(message), cancel).ConfigureAwait(false);
-            Expect(await ElementAsync(answers, cancel).ConfigureAwait(false), message++, ExtendedResponse);
-            if (answers.HasMore)
+            Expect(await ReadMessageAsync(reader, cancel).ConfigureAwait(false), message++, ExtendedResponse);
+            if (reader.HasBufferedData)
                 throw ProbeFailure.Malformed("more than an answer before the TLS handshake");
             await connection.StartTlsAsync(_tls!, cancel).ConfigureAwait(false);
         }
 
         await connection.SendAsync(Bind(message), cancel).ConfigureAwait(false);
-        Expect(await ElementAsync(answers, cancel).ConfigureAwait(false), message++, BindResponse);
+        Expect(await ReadMessageAsync(reader, cancel).ConfigureAwait(false), message++, BindResponse);
         await connection.SendAsync(Message(message, writer => writer.WriteNull(UnbindRequest)), cancel).ConfigureAwait(false);
         return (ProbeCode.L7OK, ldap.User.Length == 0 ? "bound anonymously" : "bound");
     }
 
-    /// <summary>One whole LDAPMessage as it came.</summary>
-    private static async Task<byte[]> ElementAsync(AnswerReader answers, CancellationToken cancel)
+    /// <summary>Reads the raw bytes of one complete LDAPMessage.</summary>
+    private static async Task<byte[]> ReadMessageAsync(ReplyReader reader, CancellationToken cancel)
     {
-        var head = await answers.ExactlyAsync(2, cancel).ConfigureAwait(false);
+        var head = await reader.ReadExactlyAsync(2, cancel).ConfigureAwait(false);
         var lengthBytes = head[1] < 0x80 ? 0 : head[1] & 0x7f;
-        // A length of no bytes is the indefinite form, which LDAP does not allow (RFC 4511 section 5.1).
-        if (head[0] != Sequence || head[1] == 0x80 || lengthBytes > MostLengthBytes)
+        // Zero length bytes mean the indefinite form, which LDAP does not allow (RFC 4511 section 5.1).
+        if (head[0] != Sequence || head[1] == 0x80 || lengthBytes > MaxLengthBytes)
             throw ProbeFailure.Malformed($"not an LDAP message: {ProbeText.Printable(head)}");
-        var longLength = await answers.ExactlyAsync(lengthBytes, cancel).ConfigureAwait(false);
+        var longLength = await reader.ReadExactlyAsync(lengthBytes, cancel).ConfigureAwait(false);
         var length = lengthBytes == 0 ? head[1] : longLength.Aggregate(0L, (sum, each) => (sum << 8) | each);
-        if (length > LimitedStream.Most)
+        if (length > LimitedStream.MaxBytes)
             throw ProbeFailure.Malformed($"an LDAP message of {length} bytes");
-        return [.. head, .. longLength, .. await answers.ExactlyAsync((int)length, cancel).ConfigureAwait(false)];
+        return [.. head, .. longLength, .. await reader.ReadExactlyAsync((int)length, cancel).ConfigureAwait(false)];
     }
 
     private static void Expect(byte[] element, int message, Asn1Tag tag)
@@ -65,16 +65,16 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         try
         {
             var body = new AsnReader(element, AsnEncodingRules.BER).ReadSequence();
-            var isAnswer = body.TryReadInt32(out var answered) && answered == message && body.PeekTag().HasSameClassAndValue(tag);
-            // A notice of disconnection, for example, which answers message 0 (RFC 4511 section 4.4.1).
-            if (!isAnswer)
+            var isResponse = body.TryReadInt32(out var responseId) && responseId == message && body.PeekTag().HasSameClassAndValue(tag);
+            // For example a notice of disconnection, which has message ID 0 (RFC 4511 section 4.4.1).
+            if (!isResponse)
                 throw ProbeFailure.Malformed("not an answer of LDAP to what was asked");
             var result = body.ReadSequence(tag);
             var code = (int)result.ReadEnumeratedBytes().Span[0];
             _ = result.ReadOctetString();
-            var said = ProbeText.Printable(result.ReadOctetString());
+            var diagnostic = ProbeText.Printable(result.ReadOctetString());
             if (code != Success)
-                throw ProbeFailure.Refused($"result {code}{NameOf(code)}{(said.Length == 0 ? "" : ": " + said)}");
+                throw ProbeFailure.Refused($"result {code}{NameOf(code)}{(diagnostic.Length == 0 ? "" : ": " + diagnostic)}");
         }
         catch (AsnContentException)
         {
@@ -113,7 +113,7 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
 
     private static Asn1Tag Operation(int number) => new(TagClass.Application, number, isConstructed: true);
 
-    /// <summary>The codes that an operator meets (RFC 4511 appendix A).</summary>
+    /// <summary>Names of the common result codes (RFC 4511 appendix A).</summary>
     private static string NameOf(int code) => code switch
     {
         1 => " operationsError",

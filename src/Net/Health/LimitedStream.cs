@@ -2,16 +2,14 @@ using System.Net.Sockets;
 
 namespace HaActors.Net.Health;
 
-/// <summary>
-/// A socket's stream that gives up after a number of bytes received: whatever a server sends, under TLS or not, a probe reads no more.
-/// </summary>
+/// <summary>A socket stream that fails after a fixed number of received bytes. It bounds what a probe reads, with or without TLS.</summary>
 internal sealed class LimitedStream(Socket socket) : Stream
 {
-    /// <summary>Bytes of a whole conversation; larger than any head, greeting or certificate chain in use.</summary>
-    public const int Most = 64 * 1024;
+    /// <summary>The limit for a whole connection. It is larger than any real response head, greeting or certificate chain.</summary>
+    public const int MaxBytes = 64 * 1024;
 
     private readonly NetworkStream _inner = new(socket, ownsSocket: false);
-    private int _left = Most;
+    private int _remaining = MaxBytes;
 
     public override bool CanRead => true;
 
@@ -27,14 +25,14 @@ internal sealed class LimitedStream(Socket socket) : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <exception cref="ProbeFailure">More than <see cref="Most"/> bytes came.</exception>
+    /// <exception cref="ProbeFailure">More than <see cref="MaxBytes"/> bytes were received.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancel = default)
     {
-        if (_left == 0)
-            throw ProbeFailure.Malformed($"no end of the answer within {Most / 1024} kB");
-        var got = await _inner.ReadAsync(buffer[..Math.Min(buffer.Length, _left)], cancel).ConfigureAwait(false);
-        _left -= got;
-        return got;
+        if (_remaining == 0)
+            throw ProbeFailure.Malformed($"no end of the answer within {MaxBytes / 1024} kB");
+        var received = await _inner.ReadAsync(buffer[..Math.Min(buffer.Length, _remaining)], cancel).ConfigureAwait(false);
+        _remaining -= received;
+        return received;
     }
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancel = default) => _inner.WriteAsync(buffer, cancel);

@@ -2,7 +2,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Health;
 
-/// <summary>What the mail protocols share: greeting, TLS at the right moment, login if there is one, and a polite end.</summary>
+/// <summary>The steps common to the mail protocols: greeting, TLS, optional login and quit.</summary>
 internal abstract class MailProbe : Probe
 {
     private readonly TlsClient? _tls;
@@ -16,62 +16,62 @@ internal abstract class MailProbe : Probe
 
     protected MailProbeSettings Mail { get; }
 
-    /// <summary>Reads one answer of any number of answers.</summary>
+    /// <summary>Reads one reply, which may have several lines.</summary>
     /// <returns>Its first line.</returns>
-    /// <exception cref="ProbeFailure">The answer is malformed, or says no.</exception>
-    protected abstract Task<string> AnswerAsync(AnswerReader answers, CancellationToken cancel);
+    /// <exception cref="ProbeFailure">The reply is malformed or negative.</exception>
+    protected abstract Task<string> ReadReplyAsync(ReplyReader reader, CancellationToken cancel);
 
-    /// <summary>What follows the greeting, and again the start of TLS.</summary>
-    protected abstract Task IntroduceAsync(AnswerReader answers, CancellationToken cancel);
+    /// <summary>Runs after the greeting, and again after TLS starts.</summary>
+    protected abstract Task SendHelloAsync(ReplyReader reader, CancellationToken cancel);
 
-    protected abstract Task LogInAsync(AnswerReader answers, Login login, CancellationToken cancel);
+    protected abstract Task LogInAsync(ReplyReader reader, Login login, CancellationToken cancel);
 
     protected abstract string StartTlsCommand { get; }
 
     protected abstract string QuitCommand { get; }
 
-    protected sealed override async Task<(ProbeCode Code, string Detail)> ExamineAsync(ProbeConnection connection, CancellationToken cancel)
+    protected sealed override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {
         if (Mail.Use == TlsUse.Implicit)
             await connection.StartTlsAsync(_tls!, cancel).ConfigureAwait(false);
-        var answers = new AnswerReader(connection);
-        var greeting = await GreetingAsync(answers, cancel).ConfigureAwait(false);
-        await IntroduceAsync(answers, cancel).ConfigureAwait(false);
+        var reader = new ReplyReader(connection);
+        var greeting = await ReadGreetingAsync(reader, cancel).ConfigureAwait(false);
+        await SendHelloAsync(reader, cancel).ConfigureAwait(false);
         if (Mail.Use == TlsUse.StartTls)
         {
-            await AskAsync(answers, StartTlsCommand, cancel).ConfigureAwait(false);
-            // What came in the clear must not count as said under TLS (CVE-2011-0411).
-            if (answers.HasMore)
+            await SendCommandAsync(reader, StartTlsCommand, cancel).ConfigureAwait(false);
+            // Plaintext data must not be treated as received over TLS (CVE-2011-0411).
+            if (reader.HasBufferedData)
                 throw ProbeFailure.Malformed("more than an answer before the TLS handshake");
             await connection.StartTlsAsync(_tls!, cancel).ConfigureAwait(false);
-            await IntroduceAsync(answers, cancel).ConfigureAwait(false);
+            await SendHelloAsync(reader, cancel).ConfigureAwait(false);
         }
 
         if (Mail.Login is { } login)
-            await LogInAsync(answers, login, cancel).ConfigureAwait(false);
+            await LogInAsync(reader, login, cancel).ConfigureAwait(false);
 
-        await TakeLeaveAsync(answers, cancel).ConfigureAwait(false);
+        await QuitAsync(reader, cancel).ConfigureAwait(false);
         return (ProbeCode.L7OK, greeting);
     }
 
-    /// <summary>A server that is left without a word, or without its farewell being read, logs an error each time.</summary>
-    private async Task TakeLeaveAsync(AnswerReader answers, CancellationToken cancel)
+    /// <summary>Sends the quit command and reads its reply. Otherwise the server would log an error for each check.</summary>
+    private async Task QuitAsync(ReplyReader reader, CancellationToken cancel)
     {
         try
         {
-            await AskAsync(answers, QuitCommand, cancel).ConfigureAwait(false);
+            await SendCommandAsync(reader, QuitCommand, cancel).ConfigureAwait(false);
         }
         catch (Exception error) when (error is ProbeFailure or IOException)
         {
-            // The verdict stands already: the server did all that it was asked.
+            // The check has already succeeded.
         }
     }
 
-    protected virtual Task<string> GreetingAsync(AnswerReader answers, CancellationToken cancel) => AnswerAsync(answers, cancel);
+    protected virtual Task<string> ReadGreetingAsync(ReplyReader reader, CancellationToken cancel) => ReadReplyAsync(reader, cancel);
 
-    protected async Task<string> AskAsync(AnswerReader answers, string command, CancellationToken cancel)
+    protected async Task<string> SendCommandAsync(ReplyReader reader, string command, CancellationToken cancel)
     {
-        await answers.SendAsync(command, cancel).ConfigureAwait(false);
-        return await AnswerAsync(answers, cancel).ConfigureAwait(false);
+        await reader.SendLineAsync(command, cancel).ConfigureAwait(false);
+        return await ReadReplyAsync(reader, cancel).ConfigureAwait(false);
     }
 }

@@ -2,25 +2,25 @@ using System.Buffers.Binary;
 
 namespace HaActors.Net.Health;
 
-/// <summary>What a server of MySQL says first (MySQL manual, "Protocol::HandshakeV10"), as far as a login needs it.</summary>
-/// <param name="Version">For operators.</param>
-/// <param name="Salt">Twenty bytes; empty in a greeting too short to hold them.</param>
-/// <param name="OffersTls">Whether the session can go on under TLS.</param>
+/// <summary>The parts of a MySQL server's greeting that a login needs (MySQL manual, "Protocol::HandshakeV10").</summary>
+/// <param name="Version">The server version, for display.</param>
+/// <param name="Salt">Twenty bytes; empty if the greeting is too short to hold them.</param>
+/// <param name="OffersTls">Whether the server supports TLS.</param>
 internal readonly record struct MysqlGreeting(string Version, byte[] Salt, bool OffersTls)
 {
-    /// <summary>Of the capabilities: goes on under TLS.</summary>
+    /// <summary>The capability flag for TLS.</summary>
     public const int Tls = 0x800;   // CLIENT_SSL
 
     private const byte Protocol10 = 10;
     private const int SaltSize = 20;
     private const int FirstPart = 8;
 
-    // Behind the version: a thread's number before the first part of the salt; a zero, capabilities, character set, status, a length and ten
-    // reserved bytes between the two.
+    // After the version, a thread ID precedes the first part of the salt. Between the two parts are a zero, capabilities, character set,
+    // status, a length and ten reserved bytes.
     private const int BeforeSalt = 4;
     private const int BetweenParts = 1 + 2 + 1 + 2 + 2 + 1 + 10;
 
-    /// <exception cref="ProbeFailure">It is not one.</exception>
+    /// <exception cref="ProbeFailure">The packet is not a greeting.</exception>
     public static MysqlGreeting Read(byte[] packet)
     {
         var version = packet.AsSpan().IndexOf((byte)0) - 1;

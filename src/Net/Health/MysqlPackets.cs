@@ -3,32 +3,32 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Health;
 
 /// <summary>
-/// Packets of a session with MySQL (manual, "MySQL Packets"): three bytes of length, lowest first, a number that goes on whoever speaks, and the
-/// content.
+/// Reads and writes MySQL packets (manual, "MySQL Packets"): a three-byte little-endian length, a sequence number shared by both
+/// directions, and the payload.
 /// </summary>
-internal sealed class MysqlPackets(ProbeConnection connection, AnswerReader answers)
+internal sealed class MysqlPackets(ProbeConnection connection, ReplyReader reader)
 {
     private const int HeadSize = 4;
     private const byte Quit = 1;
 
-    private byte _number;
+    private byte _sequence;
 
-    /// <exception cref="ProbeFailure">It is no packet, or not the next one; or the connection ended.</exception>
-    public async Task<byte[]> NextAsync(CancellationToken cancel)
+    /// <exception cref="ProbeFailure">The packet is invalid or out of sequence, or the connection closed.</exception>
+    public async Task<byte[]> ReadAsync(CancellationToken cancel)
     {
-        var head = await answers.ExactlyAsync(HeadSize, cancel).ConfigureAwait(false);
+        var head = await reader.ReadExactlyAsync(HeadSize, cancel).ConfigureAwait(false);
         var length = head[0] | (head[1] << 8) | (head[2] << 16);
-        if (length is < 1 or > LimitedStream.Most || head[3] != _number)
+        if (length is < 1 or > LimitedStream.MaxBytes || head[3] != _sequence)
             throw ProbeFailure.Malformed($"not a packet of MySQL: {ProbeText.Printable(head)}");
-        _number++;
-        return await answers.ExactlyAsync(length, cancel).ConfigureAwait(false);
+        _sequence++;
+        return await reader.ReadExactlyAsync(length, cancel).ConfigureAwait(false);
     }
 
     public ValueTask SendAsync(ReadOnlySpan<byte> content, CancellationToken cancel)
     {
         var packet = new byte[HeadSize + content.Length];
         BinaryPrimitives.WriteInt32LittleEndian(packet, content.Length);
-        packet[3] = _number++;
+        packet[3] = _sequence++;
         content.CopyTo(packet.AsSpan(HeadSize));
         return connection.SendAsync(packet, cancel);
     }
@@ -37,7 +37,7 @@ internal sealed class MysqlPackets(ProbeConnection connection, AnswerReader answ
     public ValueTask QuitAsync(CancellationToken cancel)
     {
         // Each command counts from 0.
-        _number = 0;
+        _sequence = 0;
         return SendAsync([Quit], cancel);
     }
 }

@@ -10,17 +10,17 @@ internal sealed class Pop3Probe(CheckSettings check, MailProbeSettings mail, Pro
 
     protected override string QuitCommand => "QUIT";
 
-    protected override Task IntroduceAsync(AnswerReader answers, CancellationToken cancel) => Task.CompletedTask;
+    protected override Task SendHelloAsync(ReplyReader reader, CancellationToken cancel) => Task.CompletedTask;
 
-    protected override async Task LogInAsync(AnswerReader answers, Login login, CancellationToken cancel)
+    protected override async Task LogInAsync(ReplyReader reader, Login login, CancellationToken cancel)
     {
-        await AskAsync(answers, $"USER {login.User}", cancel).ConfigureAwait(false);
-        await AskAsync(answers, $"PASS {login.Password}", cancel).ConfigureAwait(false);
+        await SendCommandAsync(reader, $"USER {login.User}", cancel).ConfigureAwait(false);
+        await SendCommandAsync(reader, $"PASS {login.Password}", cancel).ConfigureAwait(false);
     }
 
-    protected override async Task<string> AnswerAsync(AnswerReader answers, CancellationToken cancel)
+    protected override async Task<string> ReadReplyAsync(ReplyReader reader, CancellationToken cancel)
     {
-        var line = await answers.LineAsync(cancel).ConfigureAwait(false);
+        var line = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
         if (line.StartsWith("+OK", StringComparison.Ordinal))
             return line;
         throw line.StartsWith("-ERR", StringComparison.Ordinal)

@@ -5,9 +5,9 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Health;
 
 /// <summary>
-/// PostgreSQL: SSLRequest if TLS is asked for, then StartupMessage. Without a password it is the first message that counts: a request for one, an
-/// accepted user or an error about the user shows a server that serves. With one, the login must succeed; that there is no database of
-/// the user's name does not matter then (PostgreSQL manual, "Message Formats").
+/// Checks PostgreSQL: SSLRequest if TLS is configured, then StartupMessage. Without a password the first reply decides: a password request,
+/// an accepted user or an error about the user all show a working server. With a password the login must succeed, but a database with the
+/// user's name need not exist (PostgreSQL manual, "Message Formats").
 /// </summary>
 internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettings settings, ProbeTarget server, TimeProvider time)
     : Probe(check, server, time)
@@ -16,34 +16,34 @@ internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettin
     private const int Protocol3 = 196608;
     private const int LastAuthentication = 12;  // AuthenticationSASLFinal
 
-    // Classes of errors that are about this user alone; all others (too many clients, starting up, disk full) keep everybody out.
+    // Error classes that affect only this user. All others (too many clients, starting up, disk full) affect every client.
     private const string InvalidAuthorization = "28";
     private const string NoSuchDatabase = "3D";
 
     private readonly TlsClient? _tls = settings.Tls is null ? null : new TlsClient(settings.Tls, server, time);
 
-    protected override async Task<(ProbeCode Code, string Detail)> ExamineAsync(ProbeConnection connection, CancellationToken cancel)
+    protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {
-        var answers = new AnswerReader(connection);
-        var messages = new PostgresqlMessages(answers);
+        var reader = new ReplyReader(connection);
+        var messages = new PostgresqlMessages(reader);
         if (_tls is not null)
         {
             await connection.SendAsync(Request(SslRequest, []), cancel).ConfigureAwait(false);
-            var answer = (await answers.ExactlyAsync(1, cancel).ConfigureAwait(false))[0];
-            if (answer == 'N')
+            var reply = (await reader.ReadExactlyAsync(1, cancel).ConfigureAwait(false))[0];
+            if (reply == 'N')
                 throw ProbeFailure.Refused("the server offers no TLS");
-            if (answer != 'S')
+            if (reply != 'S')
                 throw ProbeFailure.Malformed("not an answer of PostgreSQL to SSLRequest");
-            // What came in the clear must not count as said under TLS (CVE-2021-23222).
-            if (answers.HasMore)
+            // Plaintext data must not be treated as received over TLS (CVE-2021-23222).
+            if (reader.HasBufferedData)
                 throw ProbeFailure.Malformed("more than an answer before the TLS handshake");
             await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
         }
 
         await connection.SendAsync(Request(Protocol3, Encoding.UTF8.GetBytes($"user\0{settings.User}\0\0")), cancel).ConfigureAwait(false);
-        (var type, var body) = await messages.NextAsync(cancel).ConfigureAwait(false);
+        (var type, var body) = await messages.ReadAsync(cancel).ConfigureAwait(false);
         if (type == PostgresqlMessages.Error)
-            return JudgeError(body);
+            return EvaluateError(body);
         if (BinaryPrimitives.ReadInt32BigEndian(body) is < 0 or > LastAuthentication)
             throw ProbeFailure.Malformed("not an answer of PostgreSQL: unknown way to authenticate");
         if (settings.Password is not null)
@@ -53,14 +53,14 @@ internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettin
         return (ProbeCode.L7OK, settings.Password is null ? "authentication offered" : "logged in");
     }
 
-    /// <summary>Without a password, an error that refuses this user still comes from a server that lets others in.</summary>
-    private (ProbeCode Code, string Detail) JudgeError(byte[] body)
+    /// <summary>Without a password, an error that rejects only this user still shows a working server.</summary>
+    private (ProbeCode Code, string Detail) EvaluateError(byte[] body)
     {
         var servesOthers = PostgresqlMessages.ClassOf(body) is InvalidAuthorization or NoSuchDatabase;
         return (settings.Password is null && servesOthers ? ProbeCode.L7OK : ProbeCode.L7STS, PostgresqlMessages.TextOf(body));
     }
 
-    /// <summary>The two messages that have no type.</summary>
+    /// <summary>Builds SSLRequest or StartupMessage, which have no type byte.</summary>
     private static byte[] Request(int code, byte[] body)
     {
         var message = new byte[8 + body.Length];

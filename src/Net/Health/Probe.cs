@@ -5,14 +5,14 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Net.Health;
 
-/// <summary>What all probes over a TCP connection share.</summary>
+/// <summary>Base class for probes that use a TCP connection.</summary>
 internal abstract class Probe(CheckSettings check, ProbeTarget server, TimeProvider time) : TimedProbe(check, time)
 {
-    /// <summary>What the connection shows, once it stands.</summary>
-    /// <exception cref="ProbeFailure">The server did not answer as it should.</exception>
+    /// <summary>Runs the protocol's check on an established connection.</summary>
+    /// <exception cref="ProbeFailure">The server did not respond as expected.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
-    /// <exception cref="OperationCanceledException">The limit came first.</exception>
-    protected abstract Task<(ProbeCode Code, string Detail)> ExamineAsync(ProbeConnection connection, CancellationToken cancel);
+    /// <exception cref="OperationCanceledException">The probe timed out.</exception>
+    protected abstract Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel);
 
     protected sealed override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
     {
@@ -21,9 +21,9 @@ internal abstract class Probe(CheckSettings check, ProbeTarget server, TimeProvi
         if (server.SendProxy != ProxyHeader.None)
         {
             var (own, theirs) = (new SocketName((IPEndPoint)socket.LocalEndPoint!), new SocketName((IPEndPoint)socket.RemoteEndPoint!));
-            await connection.SendAsync(ProxyPreface.OwnConnection(server.SendProxy, own, theirs), cancel).ConfigureAwait(false);
+            await connection.SendAsync(ProxyProtocol.CreateCheckHeader(server.SendProxy, own, theirs), cancel).ConfigureAwait(false);
         }
 
-        return await ExamineAsync(connection, cancel).ConfigureAwait(false);
+        return await CheckAsync(connection, cancel).ConfigureAwait(false);
     }
 }

@@ -12,27 +12,27 @@ internal enum ProbeLayer
     /// <summary>In the TLS handshake.</summary>
     Tls = 6,
 
-    /// <summary>Talking to the service.</summary>
+    /// <summary>In the application protocol.</summary>
     Service = 7,
 }
 
-/// <summary>How far one run of a probe has come.</summary>
+/// <summary>The progress of one probe run.</summary>
 internal sealed class ProbeProgress
 {
     public ProbeLayer Layer { get; set; } = ProbeLayer.Connection;
 
-    /// <summary>What an operator should know though the probe succeeds; empty: nothing.</summary>
+    /// <summary>A warning for the operator even if the probe succeeds; empty for none.</summary>
     public string Warning { get; set; } = "";
 }
 
-/// <summary>One connection of one probe: a bounded stream, which may become TLS, and what has been found out on the way.</summary>
+/// <summary>A probe's connection: a stream with a byte limit that can be upgraded to TLS. Records the probe's progress.</summary>
 internal sealed class ProbeConnection : IDisposable
 {
     private readonly Socket _socket;
     private readonly ProbeProgress _progress;
     private Stream _stream;
 
-    /// <param name="socket">Connected; belongs to this object from now on.</param>
+    /// <param name="socket">A connected socket. This object takes ownership.</param>
     public ProbeConnection(Socket socket, ProbeProgress progress)
     {
         (_socket, _progress, _stream) = (socket, progress, new LimitedStream(socket));
@@ -42,7 +42,7 @@ internal sealed class ProbeConnection : IDisposable
     /// <summary>Such as "Tls13"; empty without TLS.</summary>
     public string TlsVersion => _stream is SslStream tls ? tls.SslProtocol.ToString() : "";
 
-    /// <summary>Makes the close a reset: nothing is left in TIME_WAIT, the server sees an abort.</summary>
+    /// <summary>Closes with RST, so that nothing stays in TIME_WAIT. The server sees an abort.</summary>
     public void CloseWithReset() => _socket.LingerState = new LingerOption(enable: true, seconds: 0);
 
     /// <summary>Everything from here on goes through TLS.</summary>
@@ -56,7 +56,7 @@ internal sealed class ProbeConnection : IDisposable
     public ValueTask SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel) => _stream.WriteAsync(bytes, cancel);
 
     /// <returns>Bytes read; 0 at the end of the stream.</returns>
-    /// <exception cref="ProbeFailure">The limit of a conversation is reached, under TLS or not.</exception>
+    /// <exception cref="ProbeFailure">The connection's byte limit was reached, with or without TLS.</exception>
     public async ValueTask<int> ReceiveAsync(Memory<byte> buffer, CancellationToken cancel)
     {
         try

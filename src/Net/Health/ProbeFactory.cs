@@ -3,15 +3,15 @@ using HaActors.Net.Names;
 
 namespace HaActors.Net.Health;
 
-/// <summary>Makes the probes that a check's type asks for.</summary>
-/// <param name="names">Where servers are; null: names of its own.</param>
-/// <param name="time">The clock of their limits; null: the system's.</param>
+/// <summary>Creates the probe for a check's type.</summary>
+/// <param name="names">Resolves server names; null to use a private instance.</param>
+/// <param name="time">The clock for timeouts; null for the system clock.</param>
 public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = null) : IProbeFactory
 {
     private readonly IHostNames _names = names ?? new HostNames();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
-    // A program is told of the server itself and connects where it likes.
+    // A program receives the server's own address and decides where to connect.
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => check.Probe is ProgramProbeSettings program
         ? new ProgramProbe(backend, check, program, server, _time)
         : Create(check, TargetOf(check.TargetOf(server)));

@@ -1,16 +1,16 @@
 namespace HaActors.Net.Health;
 
 /// <summary>
-/// Ends a probe from within its conversation; <see cref="Probe"/> alone catches it and makes it a result. An exception, because a verdict
-/// can fall at every line that is read.
+/// Ends a probe with a failure. Only <see cref="Probe"/> catches it and converts it to a result. It is an exception because any read can
+/// decide the result.
 /// </summary>
 internal sealed class ProbeFailure(ProbeCode code, string detail) : Exception(detail)
 {
     public ProbeCode Code => code;
 
-    /// <summary>An answer that breaks the protocol.</summary>
+    /// <summary>The reply violates the protocol.</summary>
     public static ProbeFailure Malformed(string detail) => new(ProbeCode.L7RSP, detail);
 
-    /// <summary>An answer that says no.</summary>
+    /// <summary>The reply is negative.</summary>
     public static ProbeFailure Refused(string detail) => new(ProbeCode.L7STS, detail);
 }

@@ -5,39 +5,41 @@ using HaActors.Net.Names;
 
 namespace HaActors.Net.Health;
 
-/// <summary>Where a probe connects: to the address that traffic uses as well.</summary>
+/// <summary>The endpoint of a probe, which resolves to the same address as traffic does.</summary>
 /// <param name="Host">IP address or host name.</param>
 /// <param name="Port">1-65535.</param>
-/// <param name="SendProxy">What connections begin with.</param>
+/// <param name="SendProxy">The PROXY header to send first.</param>
 internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy, IHostNames Names)
 {
-    /// <summary>What <see cref="Names"/> is asked for.</summary>
+    /// <summary>The name passed to <see cref="Names"/>.</summary>
     public string Lookup { get; init; } = Host;
 
-    /// <summary>What there is to say when a limit has passed before the first lookup of the host has ended.</summary>
-    public string NoAnswerYet => $"{Host} does not resolve: no answer yet";
+    /// <summary>The detail for a probe that times out before the first lookup of the host completes.</summary>
+    public string LookupTimeoutMessage => $"{Host} does not resolve: no answer yet";
 
-    /// <summary>Host and port as a request names them (RFC 9112 section 3.2): an IPv6 address stands in brackets.</summary>
-    /// <param name="schemePort">The default of the request's scheme, which is left out.</param>
+    /// <summary>Formats host and port for a request (RFC 9112 section 3.2), with an IPv6 address in brackets.</summary>
+    /// <param name="schemePort">The scheme's default port, which is omitted.</param>
     public string Authority(int schemePort)
     {
         var host = Host.Contains(':') ? $"[{Host}]" : Host;
         return Port == schemePort ? host : $"{host}:{Port}";
     }
 
-    /// <summary>Connects.</summary>
+    /// <summary>Opens a TCP connection.</summary>
     /// <exception cref="ProbeFailure">The host has no address.</exception>
     /// <exception cref="SocketException">The connection failed.</exception>
-    /// <exception cref="OperationCanceledException">The limit came first.</exception>
+    /// <exception cref="OperationCanceledException">The probe timed out.</exception>
     public Task<Socket> ConnectAsync(CancellationToken cancel) => ConnectAsync(
-        // The kernel would otherwise keep megabytes for a probe that reads no more than its limit.
-        address => new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveBufferSize = LimitedStream.Most }, cancel);
+        // Otherwise the kernel would buffer megabytes for a probe that never reads past its byte limit.
+        address => new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveBufferSize = LimitedStream.MaxBytes }, cancel);
 
-    /// <summary>As <see cref="ConnectAsync(CancellationToken)"/>, with a socket of one's own making, to whose kind the port may mean nothing.</summary>
-    public async Task<Socket> ConnectAsync(Func<IPAddress, Socket> make, CancellationToken cancel)
+    /// <summary>
+    /// Like <see cref="ConnectAsync(CancellationToken)"/>, with a socket created by the caller. Its protocol may ignore the port.
+    /// </summary>
+    public async Task<Socket> ConnectAsync(Func<IPAddress, Socket> createSocket, CancellationToken cancel)
     {
         var address = await AddressAsync(cancel).ConfigureAwait(false);
-        var socket = make(address);
+        var socket = createSocket(address);
         try
         {
             await socket.ConnectAsync(new IPEndPoint(address, Port), cancel).ConfigureAwait(false);
@@ -59,7 +61,7 @@ internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy,
         }
         catch (OperationCanceledException)
         {
-            throw new ProbeFailure(ProbeCode.L4TOUT, NoAnswerYet);
+            throw new ProbeFailure(ProbeCode.L4TOUT, LookupTimeoutMessage);
         }
     }
 }

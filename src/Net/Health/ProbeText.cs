@@ -2,23 +2,23 @@ using System.Text;
 
 namespace HaActors.Net.Health;
 
-/// <summary>Makes text for operators out of what servers send.</summary>
+/// <summary>Formats data from servers for display to operators.</summary>
 internal static class ProbeText
 {
-    private const int MostDetail = 80;
-    private const int MostQuoted = 60;
+    private const int MaxDetailLength = 80;
+    private const int MaxQuotedLength = 60;
     private const string Stars = "***";
 
-    /// <summary>What is shorter could be any word, and would take letters out of others.</summary>
-    private const int ShortestSecret = 4;
+    /// <summary>A shorter secret could match inside unrelated words.</summary>
+    private const int MinSecretLength = 4;
 
-    /// <summary>Stars in place of secrets, also where only the beginning of one fits into the quoted line.</summary>
-    public static string Without(IEnumerable<string> secrets, string detail)
+    /// <summary>Replaces secrets with asterisks, including a secret that is cut off at the end of the line.</summary>
+    public static string Redact(IEnumerable<string> secrets, string detail)
     {
-        foreach (var secret in secrets.Select(each => Printable(Encoding.UTF8.GetBytes(each))).Where(each => each.Length >= ShortestSecret))
+        foreach (var secret in secrets.Select(each => Printable(Encoding.UTF8.GetBytes(each))).Where(each => each.Length >= MinSecretLength))
         {
             detail = detail.Replace(secret, Stars, StringComparison.Ordinal);
-            for (var length = secret.Length - 1; length >= ShortestSecret; length--)
+            for (var length = secret.Length - 1; length >= MinSecretLength; length--)
             {
                 if (detail.EndsWith(secret[..length], StringComparison.Ordinal))
                     detail = detail[..^length] + Stars;
@@ -28,8 +28,8 @@ internal static class ProbeText
         return detail;
     }
 
-    /// <summary>To the length that <see cref="ProbeResult.Detail"/> allows.</summary>
-    public static string Shorten(string detail) => detail.Length <= MostDetail ? detail : detail[..MostDetail];
+    /// <summary>Truncates to the maximum length of <see cref="ProbeResult.Detail"/>.</summary>
+    public static string Shorten(string detail) => detail.Length <= MaxDetailLength ? detail : detail[..MaxDetailLength];
 
     /// <inheritdoc cref="Printable(ReadOnlySpan{byte})"/>
     public static string Printable(string line) => Printable(Encoding.Latin1.GetBytes(line));
@@ -37,8 +37,8 @@ internal static class ProbeText
     /// <summary>The beginning of a line, with whatever is not printable ASCII as '?'.</summary>
     public static string Printable(ReadOnlySpan<byte> line)
     {
-        var text = new StringBuilder(MostQuoted);
-        foreach (var each in line[..Math.Min(line.Length, MostQuoted)])
+        var text = new StringBuilder(MaxQuotedLength);
+        foreach (var each in line[..Math.Min(line.Length, MaxQuotedLength)])
             text.Append(each is >= 0x20 and < 0x7f ? (char)each : '?');
         return text.ToString();
     }

@@ -3,7 +3,7 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Health;
 
 /// <summary>Runs a program; exit code 0 is success.</summary>
-/// <param name="environment">NAME=VALUE, beside PATH.</param>
+/// <param name="environment">NAME=VALUE entries, in addition to PATH.</param>
 internal sealed class ProgramProbe(CheckSettings check, ProgramProbeSettings program, IEnumerable<string> environment, TimeProvider time)
     : IProbe
 {
@@ -13,7 +13,7 @@ internal sealed class ProgramProbe(CheckSettings check, ProgramProbeSettings pro
 
     public ProgramProbe(string backend, CheckSettings check, ProgramProbeSettings program, ServerSettings server, TimeProvider time)
         : this(
-            check with { Timeout = check.Limit },
+            check with { Timeout = check.EffectiveTimeout },
             program,
             [$"HA_BACKEND={backend}", $"HA_SERVER={server.Name}", $"HA_ADDRESS={server.Host}", $"HA_PORT={server.Port}"],
             time)

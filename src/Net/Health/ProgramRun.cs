@@ -3,36 +3,36 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Health;
 
-/// <summary>One run of a program, without a shell, in a process group of its own.</summary>
+/// <summary>One run of a program, without a shell, in its own process group.</summary>
 /// <param name="Command">Absolute path.</param>
-/// <param name="Arguments">Passed as they are.</param>
-/// <param name="Environment">NAME=VALUE, beside PATH; the rest of this process's environment is not its business.</param>
-/// <param name="Limit">Then the whole group gets SIGINT.</param>
-/// <param name="KillAfter">After that much more, SIGKILL.</param>
+/// <param name="Arguments">Passed unchanged.</param>
+/// <param name="Environment">NAME=VALUE entries, in addition to PATH. The rest of this process's environment is not inherited.</param>
+/// <param name="Timeout">After this time the whole group gets SIGINT.</param>
+/// <param name="KillAfter">After this additional time it gets SIGKILL.</param>
 public sealed record ProgramCall(
-    string Command, IReadOnlyList<string> Arguments, IReadOnlyList<string> Environment, TimeSpan Limit, TimeSpan KillAfter)
+    string Command, IReadOnlyList<string> Arguments, IReadOnlyList<string> Environment, TimeSpan Timeout, TimeSpan KillAfter)
 {
-    /// <summary>Whom it runs as: ACCOUNT or ACCOUNT:GROUP; empty: the configuration leaves it open.</summary>
+    /// <summary>ACCOUNT or ACCOUNT:GROUP to run as; empty if not configured.</summary>
     public string User { get; init; } = "";
 }
 
-/// <summary>Runs programs; the seam for tests of the actors.</summary>
+/// <summary>Runs programs. Actor tests replace it.</summary>
 public interface IProgramRunner
 {
-    /// <summary>Runs to the end, or to the limits. Never throws; a cancellation kills the group at once.</summary>
+    /// <summary>Runs a program until it exits or times out. Never throws. Cancellation kills the group immediately.</summary>
     Task<ProbeResult> RunAsync(ProgramCall call, CancellationToken cancel);
 }
 
 /// <summary>
-/// Runs programs; exit code 0 is success. What a program leaves behind in its group when it ends gets SIGKILL too. One that cannot be started is a
-/// failure with the system's reason.
+/// Runs programs; exit code 0 is success. Processes left in a program's group when it exits get SIGKILL. A program that cannot be started
+/// fails with the system's error message.
 /// </summary>
 public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
 {
-    // A process that outlives SIGKILL hangs in the kernel, in a dead network file system for example; it is not waited for.
-    private static readonly TimeSpan AfterKill = TimeSpan.FromSeconds(1);
+    // A process that survives SIGKILL is stuck in the kernel, for example on a dead network file system. It is abandoned after this time.
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(1);
 
-    // What a program needs to find others.
+    // Programs need PATH to find other programs.
     private static readonly string Path = $"PATH={Environment.GetEnvironmentVariable("PATH") ?? "/usr/sbin:/usr/bin:/sbin:/bin"}";
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
@@ -40,11 +40,11 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
     public async Task<ProbeResult> RunAsync(ProgramCall call, CancellationToken cancel)
     {
         var start = _time.GetTimestamp();
-        (var code, var detail) = await JudgeAsync(call, cancel).ConfigureAwait(false);
+        (var code, var detail) = await ExecuteAsync(call, cancel).ConfigureAwait(false);
         return new ProbeResult(code, ProbeText.Shorten(detail), _time.GetElapsedTime(start));
     }
 
-    private async Task<(ProbeCode Code, string Detail)> JudgeAsync(ProgramCall call, CancellationToken cancel)
+    private async Task<(ProbeCode Code, string Detail)> ExecuteAsync(ProgramCall call, CancellationToken cancel)
     {
         string[] command = [.. ScriptUser.Arguments(call.User, out var fault), call.Command, .. call.Arguments];
         if (fault is not null)
@@ -61,12 +61,12 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
 
         using (child)
         {
-            var said = FirstLineAsync(child.Output);
-            if (await EndsWithinAsync(child, call.Limit, cancel).ConfigureAwait(false))
+            var firstLine = ReadFirstLineAsync(child.Output);
+            if (await WaitForExitAsync(child, call.Timeout, cancel).ConfigureAwait(false))
             {
-                // A descendant that left the group may keep the output open for ever: what has been written by now must do.
+                // A descendant that left the group may keep the output open forever, so use only what has been written so far.
                 child.Output.Shutdown(SocketShutdown.Receive);
-                return Verdict(await child.Ended.ConfigureAwait(false), await said.ConfigureAwait(false));
+                return ToResult(await child.Completion.ConfigureAwait(false), await firstLine.ConfigureAwait(false));
             }
 
             if (cancel.IsCancellationRequested)
@@ -75,24 +75,24 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
                 return (ProbeCode.Unknown, "cancelled");
             }
 
-            return (ProbeCode.PROCTOUT, $"not ended within {call.Limit.TotalMilliseconds:0} ms; {await EndAsync(child, call.KillAfter, cancel).ConfigureAwait(false)}");
+            return (ProbeCode.PROCTOUT, $"not ended within {call.Timeout.TotalMilliseconds:0} ms; {await TerminateAsync(child, call.KillAfter, cancel).ConfigureAwait(false)}");
         }
     }
 
-    private async Task<string> EndAsync(ChildProcess child, TimeSpan killAfter, CancellationToken cancel)
+    private async Task<string> TerminateAsync(ChildProcess child, TimeSpan killAfter, CancellationToken cancel)
     {
         child.SignalGroup(ChildProcess.SigInt);
-        if (await EndsWithinAsync(child, killAfter, cancel).ConfigureAwait(false))
+        if (await WaitForExitAsync(child, killAfter, cancel).ConfigureAwait(false))
             return "ended by SIGINT";
         child.SignalGroup(ChildProcess.SigKill);
-        return await EndsWithinAsync(child, AfterKill, default).ConfigureAwait(false) ? "ended by SIGKILL" : "does not end by SIGKILL";
+        return await WaitForExitAsync(child, KillTimeout, default).ConfigureAwait(false) ? "ended by SIGKILL" : "does not end by SIGKILL";
     }
 
-    private async Task<bool> EndsWithinAsync(ChildProcess child, TimeSpan limit, CancellationToken cancel)
+    private async Task<bool> WaitForExitAsync(ChildProcess child, TimeSpan timeout, CancellationToken cancel)
     {
         try
         {
-            await child.Ended.WaitAsync(limit, _time, cancel).ConfigureAwait(false);
+            await child.Completion.WaitAsync(timeout, _time, cancel).ConfigureAwait(false);
             return true;
         }
         catch (Exception error) when (error is TimeoutException or OperationCanceledException)
@@ -101,11 +101,11 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
         }
     }
 
-    private static (ProbeCode Code, string Detail) Verdict(int exitCode, string said) =>
-        exitCode == 0 ? (ProbeCode.PROCOK, said) : (ProbeCode.PROCERR, said.Length == 0 ? $"exit code {exitCode}" : $"exit code {exitCode}: {said}");
+    private static (ProbeCode Code, string Detail) ToResult(int exitCode, string firstLine) =>
+        exitCode == 0 ? (ProbeCode.PROCOK, firstLine) : (ProbeCode.PROCERR, firstLine.Length == 0 ? $"exit code {exitCode}" : $"exit code {exitCode}: {firstLine}");
 
-    /// <summary>The first line that the program writes. All of it is taken, so that no program waits for a reader.</summary>
-    private static async Task<string> FirstLineAsync(Socket output)
+    /// <summary>Returns the first line of output. Drains the rest, so that the program never blocks on a write.</summary>
+    private static async Task<string> ReadFirstLineAsync(Socket output)
     {
         var first = new byte[256];
         var rest = new byte[4096];
@@ -114,17 +114,17 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
         {
             while (true)
             {
-                var room = length < first.Length ? first.AsMemory(length) : rest;
-                var got = await output.ReceiveAsync(room).ConfigureAwait(false);
-                if (got == 0)
+                var buffer = length < first.Length ? first.AsMemory(length) : rest;
+                var received = await output.ReceiveAsync(buffer).ConfigureAwait(false);
+                if (received == 0)
                     break;
                 if (length < first.Length)
-                    length += got;
+                    length += received;
             }
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {
-            // Closed with the probe's end.
+            // The socket was closed when the probe ended.
         }
 
         var line = first.AsSpan(0, length);

@@ -9,35 +9,35 @@ internal sealed class RedisProbe(CheckSettings check, RedisProbeSettings redis, 
 {
     private readonly TlsClient? _tls = redis.Tls is null ? null : new TlsClient(redis.Tls, server, time);
 
-    protected override async Task<(ProbeCode Code, string Detail)> ExamineAsync(ProbeConnection connection, CancellationToken cancel)
+    protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {
         if (_tls is not null)
             await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
-        var answers = new AnswerReader(connection);
+        var reader = new ReplyReader(connection);
         if (redis.Password is { } password)
         {
-            string[] words = redis.User is { } user ? ["AUTH", user, password] : ["AUTH", password];
-            await AskAsync(connection, answers, "+OK", cancel, words).ConfigureAwait(false);
+            string[] arguments = redis.User is { } user ? ["AUTH", user, password] : ["AUTH", password];
+            await SendCommandAsync(connection, reader, "+OK", cancel, arguments).ConfigureAwait(false);
         }
 
-        await AskAsync(connection, answers, "+PONG", cancel, "PING").ConfigureAwait(false);
-        await AskAsync(connection, answers, "+OK", cancel, "QUIT").ConfigureAwait(false);
+        await SendCommandAsync(connection, reader, "+PONG", cancel, "PING").ConfigureAwait(false);
+        await SendCommandAsync(connection, reader, "+OK", cancel, "QUIT").ConfigureAwait(false);
         return (ProbeCode.L7OK, "PONG");
     }
 
-    private static async Task AskAsync(ProbeConnection connection, AnswerReader answers, string expected, CancellationToken cancel, params string[] words)
+    private static async Task SendCommandAsync(ProbeConnection connection, ReplyReader reader, string expected, CancellationToken cancel, params string[] arguments)
     {
         // RESP: an array of bulk strings, each with its length in bytes.
-        var command = new StringBuilder($"*{words.Length}\r\n");
-        foreach (var word in words)
-            command.Append($"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n");
+        var command = new StringBuilder($"*{arguments.Length}\r\n");
+        foreach (var argument in arguments)
+            command.Append($"${Encoding.UTF8.GetByteCount(argument)}\r\n{argument}\r\n");
         await connection.SendAsync(Encoding.UTF8.GetBytes(command.ToString()), cancel).ConfigureAwait(false);
 
-        var answer = await answers.LineAsync(cancel).ConfigureAwait(false);
-        if (answer == expected)
+        var reply = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
+        if (reply == expected)
             return;
-        throw answer.StartsWith('-')
-            ? ProbeFailure.Refused(ProbeText.Printable(answer[1..]))
-            : ProbeFailure.Malformed($"not the answer of Redis: {ProbeText.Printable(answer)}");
+        throw reply.StartsWith('-')
+            ? ProbeFailure.Refused(ProbeText.Printable(reply[1..]))
+            : ProbeFailure.Malformed($"not the answer of Redis: {ProbeText.Printable(reply)}");
     }
 }

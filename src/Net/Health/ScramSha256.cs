@@ -8,53 +8,53 @@ namespace HaActors.Net.Health;
 /// <param name="nonce">Printable, without a comma; new for each login.</param>
 internal sealed class ScramSha256(string name, string password, string nonce)
 {
-    // RFC 7677 section 4 asks for 4096 at least. A server that asks for far more would make us work for it.
-    private const int MostIterations = 100_000;
+    // RFC 7677 section 4 requires at least 4096. This cap bounds the CPU time that a server can demand.
+    private const int MaxIterations = 100_000;
 
     private const string NoChannelBinding = "n,,";
 
     private byte[] _salted = [];
-    private string _proven = "";
+    private string _authMessage = "";
 
-    /// <summary>A login with a nonce of its own.</summary>
+    /// <summary>Creates a login with a random nonce.</summary>
     public ScramSha256(string name, string password)
         : this(name, password, Convert.ToBase64String(RandomNumberGenerator.GetBytes(18)))
     {
     }
 
-    private string FirstBare => $"n={name.Replace("=", "=3D").Replace(",", "=2C")},r={nonce}";
+    private string ClientFirstBare => $"n={name.Replace("=", "=3D").Replace(",", "=2C")},r={nonce}";
 
-    /// <summary>What the client says first.</summary>
-    public string First => NoChannelBinding + FirstBare;
+    /// <summary>The client-first message.</summary>
+    public string ClientFirst => NoChannelBinding + ClientFirstBare;
 
-    /// <summary>What the client answers to what the server says first.</summary>
-    /// <exception cref="ProbeFailure">That is malformed.</exception>
-    public string Final(string serverFirst)
+    /// <summary>Builds the client-final message from the server-first message.</summary>
+    /// <exception cref="ProbeFailure">The server's message is malformed.</exception>
+    public string ClientFinal(string serverFirst)
     {
         var fields = serverFirst.Split(',');
-        if (fields is not [['r', '=', .. var both], ['s', '=', .. var salt], ['i', '=', .. var count], ..]
-            || !both.StartsWith(nonce, StringComparison.Ordinal) || both.Length == nonce.Length
-            || !int.TryParse(count, out var iterations) || iterations is < 1 or > MostIterations || !TryBytes(salt, out var saltBytes))
+        if (fields is not [['r', '=', .. var combinedNonce], ['s', '=', .. var salt], ['i', '=', .. var count], ..]
+            || !combinedNonce.StartsWith(nonce, StringComparison.Ordinal) || combinedNonce.Length == nonce.Length
+            || !int.TryParse(count, out var iterations) || iterations is < 1 or > MaxIterations || !TryDecodeBase64(salt, out var saltBytes))
         {
             throw ProbeFailure.Malformed("not a challenge of SCRAM-SHA-256");
         }
         _salted = Rfc2898DeriveBytes.Pbkdf2(password, saltBytes, iterations, HashAlgorithmName.SHA256, SHA256.HashSizeInBytes);
-        var withoutProof = $"c={Convert.ToBase64String(Encoding.ASCII.GetBytes(NoChannelBinding))},r={both}";
-        _proven = $"{FirstBare},{serverFirst},{withoutProof}";
-        var proof = Keyed("Client Key");
-        var signature = HMACSHA256.HashData(SHA256.HashData(proof), Encoding.UTF8.GetBytes(_proven));
+        var withoutProof = $"c={Convert.ToBase64String(Encoding.ASCII.GetBytes(NoChannelBinding))},r={combinedNonce}";
+        _authMessage = $"{ClientFirstBare},{serverFirst},{withoutProof}";
+        var proof = DeriveKey("Client Key");
+        var signature = HMACSHA256.HashData(SHA256.HashData(proof), Encoding.UTF8.GetBytes(_authMessage));
         for (var i = 0; i < proof.Length; i++)
             proof[i] ^= signature[i];
         return $"{withoutProof},p={Convert.ToBase64String(proof)}";
     }
 
-    /// <summary>Whether the server's last word shows that it knows the password, too.</summary>
-    public bool IsProof(string serverFinal) =>
-        serverFinal.Split(',')[0] == $"v={Convert.ToBase64String(HMACSHA256.HashData(Keyed("Server Key"), Encoding.UTF8.GetBytes(_proven)))}";
+    /// <summary>Whether the server-final message proves that the server knows the password.</summary>
+    public bool VerifyServerFinal(string serverFinal) =>
+        serverFinal.Split(',')[0] == $"v={Convert.ToBase64String(HMACSHA256.HashData(DeriveKey("Server Key"), Encoding.UTF8.GetBytes(_authMessage)))}";
 
-    private byte[] Keyed(string use) => HMACSHA256.HashData(_salted, Encoding.ASCII.GetBytes(use));
+    private byte[] DeriveKey(string use) => HMACSHA256.HashData(_salted, Encoding.ASCII.GetBytes(use));
 
-    private static bool TryBytes(string text, out byte[] bytes)
+    private static bool TryDecodeBase64(string text, out byte[] bytes)
     {
         bytes = new byte[text.Length];
         var isBase64 = Convert.TryFromBase64String(text, bytes, out var length);

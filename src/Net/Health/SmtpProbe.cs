@@ -10,29 +10,29 @@ internal sealed class SmtpProbe(CheckSettings check, MailProbeSettings mail, Pro
 
     protected override string QuitCommand => "QUIT";
 
-    protected override async Task IntroduceAsync(AnswerReader answers, CancellationToken cancel)
+    protected override async Task SendHelloAsync(ReplyReader reader, CancellationToken cancel)
     {
         if (Mail.Protocol == MailProtocol.Lmtp)
         {
-            await AskAsync(answers, $"LHLO {Mail.Hello}", cancel).ConfigureAwait(false);
+            await SendCommandAsync(reader, $"LHLO {Mail.Hello}", cancel).ConfigureAwait(false);
             return;
         }
 
-        await answers.SendAsync($"EHLO {Mail.Hello}", cancel).ConfigureAwait(false);
-        (var status, var first) = await ReplyAsync(answers, cancel).ConfigureAwait(false);
-        // RFC 5321 section 3.2: 500 and 502 say that the server knows only HELO.
+        await reader.SendLineAsync($"EHLO {Mail.Hello}", cancel).ConfigureAwait(false);
+        (var status, var first) = await ReadStatusAsync(reader, cancel).ConfigureAwait(false);
+        // RFC 5321 section 3.2: 500 and 502 mean that the server supports only HELO.
         if (status is 500 or 502)
-            await AskAsync(answers, $"HELO {Mail.Hello}", cancel).ConfigureAwait(false);
+            await SendCommandAsync(reader, $"HELO {Mail.Hello}", cancel).ConfigureAwait(false);
         else
             Expect(status, first);
     }
 
-    protected override Task LogInAsync(AnswerReader answers, Login login, CancellationToken cancel) =>
-        AskAsync(answers, $"AUTH PLAIN {login.Plain}", cancel);
+    protected override Task LogInAsync(ReplyReader reader, Login login, CancellationToken cancel) =>
+        SendCommandAsync(reader, $"AUTH PLAIN {login.Plain}", cancel);
 
-    protected override async Task<string> AnswerAsync(AnswerReader answers, CancellationToken cancel)
+    protected override async Task<string> ReadReplyAsync(ReplyReader reader, CancellationToken cancel)
     {
-        (var status, var first) = await ReplyAsync(answers, cancel).ConfigureAwait(false);
+        (var status, var first) = await ReadStatusAsync(reader, cancel).ConfigureAwait(false);
         Expect(status, first);
         return first;
     }
@@ -43,14 +43,14 @@ internal sealed class SmtpProbe(CheckSettings check, MailProbeSettings mail, Pro
             throw ProbeFailure.Refused(ProbeText.Printable(line));
     }
 
-    /// <summary>RFC 5321 section 4.2.1: every line but the last has a hyphen behind the status.</summary>
-    private static async Task<(int Status, string First)> ReplyAsync(AnswerReader answers, CancellationToken cancel)
+    /// <summary>RFC 5321 section 4.2.1: every line but the last has a hyphen after the status.</summary>
+    private static async Task<(int Status, string First)> ReadStatusAsync(ReplyReader reader, CancellationToken cancel)
     {
-        var first = await answers.LineAsync(cancel).ConfigureAwait(false);
+        var first = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
         var status = StatusOf(first);
         for (var line = first; line.Length > 3 && line[3] == '-';)
         {
-            line = await answers.LineAsync(cancel).ConfigureAwait(false);
+            line = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
             if (StatusOf(line) != status)
                 throw ProbeFailure.Malformed($"two statuses in one reply: {ProbeText.Printable(line)}");
         }

@@ -5,30 +5,34 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Health;
 
-/// <summary>What all probes but programs share: the limit, the clock, and turning every failure into a result.</summary>
+/// <summary>
+/// Base class for all probes except programs. Applies the timeout, measures the duration and converts every failure to a result.
+/// </summary>
 internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IProbe
 {
     public async Task<ProbeResult> RunAsync(CancellationToken cancel)
     {
         var start = time.GetTimestamp();
-        (var code, var detail) = await JudgeAsync(cancel).ConfigureAwait(false);
-        return new ProbeResult(code, ProbeText.Shorten(ProbeText.Without(check.Probe.Secrets, detail)), time.GetElapsedTime(start));
+        (var code, var detail) = await RunWithTimeoutAsync(cancel).ConfigureAwait(false);
+        return new ProbeResult(code, ProbeText.Shorten(ProbeText.Redact(check.Probe.Secrets, detail)), time.GetElapsedTime(start));
     }
 
-    /// <summary>One attempt; it keeps its progress up to date, against whose layer a failure is counted.</summary>
-    /// <exception cref="ProbeFailure">The server did not answer as it should.</exception>
-    /// <exception cref="Exception">The connection broke (<see cref="IOException"/>, <see cref="SocketException"/>), or the limit came first.</exception>
+    /// <summary>Makes one attempt. Keeps the progress up to date, because a failure is attributed to the current layer.</summary>
+    /// <exception cref="ProbeFailure">The server did not respond as expected.</exception>
+    /// <exception cref="Exception">
+    /// The connection broke (<see cref="IOException"/>, <see cref="SocketException"/>), or the probe timed out.
+    /// </exception>
     protected abstract Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel);
 
-    private async Task<(ProbeCode Code, string Detail)> JudgeAsync(CancellationToken cancel)
+    private async Task<(ProbeCode Code, string Detail)> RunWithTimeoutAsync(CancellationToken cancel)
     {
         var progress = new ProbeProgress();
-        using var limit = new CancellationTokenSource(check.Limit, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, limit.Token);
+        using var timeout = new CancellationTokenSource(check.EffectiveTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try
         {
-            (var code, var detail) = await AttemptAsync(progress, either.Token).ConfigureAwait(false);
-            return (code, progress.Warning.Length == 0 ? detail : $"{ProbeResult.WarningMark}{progress.Warning}; {detail}");
+            (var code, var detail) = await AttemptAsync(progress, linked.Token).ConfigureAwait(false);
+            return (code, progress.Warning.Length == 0 ? detail : $"{ProbeResult.WarningPrefix}{progress.Warning}; {detail}");
         }
         catch (Exception) when (cancel.IsCancellationRequested)
         {
@@ -40,8 +44,8 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
         }
         catch (Exception error)
         {
-            // The connection may also break because the limit tore it down.
-            return limit.IsCancellationRequested ? TimedOut(progress.Layer) : Broken(progress.Layer, error);
+            // The timeout itself may have broken the connection.
+            return timeout.IsCancellationRequested ? TimedOut(progress.Layer) : Failed(progress.Layer, error);
         }
     }
 
@@ -53,10 +57,10 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
             ProbeLayer.Tls => (ProbeCode.L6TOUT, "end of the TLS handshake"),
             _ => (ProbeCode.L7TOUT, "answer"),
         };
-        return (code, $"no {what} within {check.Limit.TotalMilliseconds:0} ms");
+        return (code, $"no {what} within {check.EffectiveTimeout.TotalMilliseconds:0} ms");
     }
 
-    private static (ProbeCode Code, string Detail) Broken(ProbeLayer layer, Exception error) => layer switch
+    private static (ProbeCode Code, string Detail) Failed(ProbeLayer layer, Exception error) => layer switch
     {
         ProbeLayer.Connection when error is SocketException here && Errno.IsShortage(here.NativeErrorCode) => (ProbeCode.SOCKERR, here.Message),
         ProbeLayer.Connection => (ProbeCode.L4CON, Describe(error)),

@@ -4,35 +4,37 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Health;
 
-/// <summary>Makes TLS out of a connection and judges the server's certificate. One per probe; the file of authorities is read once.</summary>
+/// <summary>
+/// Upgrades a connection to TLS and validates the server's certificate. There is one instance per probe, and it reads the CA file once.
+/// </summary>
 internal sealed class TlsClient
 {
     private readonly TlsSettings _tls;
     private readonly string _name;
     private readonly TimeProvider _time;
     private readonly List<SslApplicationProtocol>? _protocols;
-    private readonly Lazy<X509Certificate2Collection?> _authorities;
+    private readonly Lazy<X509Certificate2Collection?> _caCertificates;
 
-    /// <param name="protocol">What will be spoken (ALPN); null: that is not said.</param>
+    /// <param name="protocol">The ALPN protocol to offer; null for none.</param>
     public TlsClient(TlsSettings tls, ProbeTarget server, TimeProvider time, SslApplicationProtocol? protocol = null)
     {
         (_tls, _name, _time) = (tls, tls.Sni ?? server.Host, time);
         _protocols = protocol is { } only ? [only] : null;
-        _authorities = new Lazy<X509Certificate2Collection?>(ReadAuthorities, LazyThreadSafetyMode.PublicationOnly);
+        _caCertificates = new Lazy<X509Certificate2Collection?>(ReadCaFile, LazyThreadSafetyMode.PublicationOnly);
     }
 
-    /// <summary>The handshake.</summary>
-    /// <returns>The stream, and a warning about the certificate or an empty text.</returns>
-    /// <exception cref="ProbeFailure">The certificate or the file of authorities is not good.</exception>
+    /// <summary>Performs the handshake.</summary>
+    /// <returns>The stream, and a warning about the certificate or an empty string.</returns>
+    /// <exception cref="ProbeFailure">The certificate or the CA file is invalid.</exception>
     public async Task<(SslStream Stream, string Warning)> HandshakeAsync(Stream inner, CancellationToken cancel)
     {
-        var refusal = "";
+        var certificateError = "";
         var stream = new SslStream(inner, leaveInnerStreamOpen: false);
         try
         {
             var options = new SslClientAuthenticationOptions
             {
-                // An address is no name for SNI (RFC 6066 section 3): .NET then leaves the extension out.
+                // An IP address is not a valid SNI name (RFC 6066 section 3), so .NET omits the extension for it.
                 TargetHost = _name,
                 ApplicationProtocols = _protocols,
                 CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
@@ -40,17 +42,17 @@ internal sealed class TlsClient
                 RemoteCertificateValidationCallback = (_, _, chain, errors) =>
                 {
                     if (_tls.Verify)
-                        refusal = Judge(chain, errors);
-                    return refusal.Length == 0;
+                        certificateError = DescribeCertificateError(chain, errors);
+                    return certificateError.Length == 0;
                 },
             };
             await stream.AuthenticateAsClientAsync(options, cancel).ConfigureAwait(false);
             return (stream, ExpiryWarning(stream.RemoteCertificate));
         }
-        catch (Exception) when (refusal.Length > 0)
+        catch (Exception) when (certificateError.Length > 0)
         {
             await stream.DisposeAsync().ConfigureAwait(false);
-            throw new ProbeFailure(ProbeCode.L6RSP, refusal);
+            throw new ProbeFailure(ProbeCode.L6RSP, certificateError);
         }
         catch
         {
@@ -63,16 +65,16 @@ internal sealed class TlsClient
     {
         // Nothing is fetched from the network in the middle of a probe.
         var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
-        if (_tls.Verify && _authorities.Value is { } authorities)
+        if (_tls.Verify && _caCertificates.Value is { } caCertificates)
         {
             policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            policy.CustomTrustStore.AddRange(authorities);
+            policy.CustomTrustStore.AddRange(caCertificates);
         }
 
         return policy;
     }
 
-    private string Judge(X509Chain? chain, SslPolicyErrors errors)
+    private string DescribeCertificateError(X509Chain? chain, SslPolicyErrors errors)
     {
         if (errors == SslPolicyErrors.None)
             return "";
@@ -94,20 +96,20 @@ internal sealed class TlsClient
         return left <= TimeSpan.Zero ? "the certificate has expired" : $"the certificate expires in {Math.Floor(left.TotalDays):0} d";
     }
 
-    private X509Certificate2Collection? ReadAuthorities()
+    private X509Certificate2Collection? ReadCaFile()
     {
         if (_tls.CaFile is null)
             return null;
-        var authorities = new X509Certificate2Collection();
+        var caCertificates = new X509Certificate2Collection();
         try
         {
-            authorities.ImportFromPemFile(_tls.CaFile);
+            caCertificates.ImportFromPemFile(_tls.CaFile);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or System.Security.Cryptography.CryptographicException)
         {
             throw new ProbeFailure(ProbeCode.L6RSP, $"ca-file {_tls.CaFile}: {error.Message}");
         }
 
-        return authorities;
+        return caCertificates;
     }
 }

@@ -4,10 +4,10 @@ using System.Globalization;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// Two kernel settings of interfaces without which a machine would announce, at an interface's hardware address, addresses that are on
-/// other links: it answers ARP for addresses of that very interface only (arp_ignore 1) and asks with none but those (arp_announce 2; both in
-/// networking/ip-sysctl of the kernel). One object for all of a process that need them: the last one to give them back restores what was
-/// there before. Any thread; the network namespace is the calling thread's.
+/// Manages two sysctls that stop an interface from announcing addresses of other links with its own MAC address: arp_ignore = 1 (reply only
+/// for its own addresses) and arp_announce = 2 (send requests only from them). See networking/ip-sysctl in the kernel documentation. One
+/// instance is shared by the process, and the last user to release the settings restores the original values. Thread-safe; uses the calling
+/// thread's network namespace.
 /// </summary>
 public sealed class ArpSettings
 {
@@ -16,31 +16,33 @@ public sealed class ArpSettings
     private readonly Dictionary<(string Namespace, string Interface), Shared> _known = [];
     private readonly Lock _gate = new();
 
-    /// <summary>What they were before anybody here changed them, to be kept where a later run finds it before they are taken.</summary>
-    /// <exception cref="IOException">There is no such interface, or the settings cannot be read.</exception>
-    internal ImmutableArray<(string Name, int Value)> Look(string interfaceName)
+    /// <summary>
+    /// Returns the values from before this process changed them. Store them for a later run before acquiring the settings.
+    /// </summary>
+    /// <exception cref="IOException">The interface does not exist, or the settings cannot be read.</exception>
+    internal ImmutableArray<(string Name, int Value)> ReadOriginal(string interfaceName)
     {
         lock (_gate)
-            return _known.TryGetValue(KeyOf(interfaceName), out var shared) ? shared.Former : Read(interfaceName);
+            return _known.TryGetValue(KeyOf(interfaceName), out var shared) ? shared.Original : Read(interfaceName);
     }
 
-    /// <summary>Changes what is not as wanted. Disposing the result gives the settings back.</summary>
-    /// <exception cref="IOException">There is no such interface, or the settings cannot be changed.</exception>
-    /// <exception cref="UnauthorizedAccessException">They may not be changed.</exception>
-    internal Lease Take(string interfaceName)
+    /// <summary>Applies the required values. Dispose the result to release them.</summary>
+    /// <exception cref="IOException">The interface does not exist, or the settings cannot be changed.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission was denied.</exception>
+    internal Lease Acquire(string interfaceName)
     {
         lock (_gate)
         {
-            var (key, present) = (KeyOf(interfaceName), Read(interfaceName));
-            var shared = _known.TryGetValue(key, out var known) ? known : new Shared { Former = present };
-            Raise(interfaceName, present);
+            var (key, current) = (KeyOf(interfaceName), Read(interfaceName));
+            var shared = _known.TryGetValue(key, out var known) ? known : new Shared { Original = current };
+            Raise(interfaceName, current);
             shared.Users++;
             _known[key] = shared;
-            return new Lease(this, key, shared.Former);
+            return new Lease(this, key, shared.Original);
         }
     }
 
-    /// <summary>What is looked after; nothing has to be there once nobody needs the settings.</summary>
+    /// <summary>The state to monitor for drift. It counts as intact once the settings have no users.</summary>
     internal KernelState StateOf(string interfaceName) => new(
         $"arp_ignore and arp_announce of {interfaceName}",
         () =>
@@ -54,20 +56,20 @@ public sealed class ArpSettings
             return null;
         });
 
-    /// <summary>Puts back what a former run has left; if somebody here needs the settings meanwhile, when that ends.</summary>
-    internal void PutBack(string interfaceName, IEnumerable<(string Name, int Value)> former)
+    /// <summary>Restores the values recorded by a previous run. If the settings are in use, they are restored on release.</summary>
+    internal void RestoreLeftovers(string interfaceName, IEnumerable<(string Name, int Value)> original)
     {
         lock (_gate)
         {
-            ImmutableArray<(string Name, int Value)> known = [.. former.Where(one => Settings.Any(setting => setting.Name == one.Name))];
+            ImmutableArray<(string Name, int Value)> known = [.. original.Where(one => Settings.Any(setting => setting.Name == one.Name))];
             if (_known.TryGetValue(KeyOf(interfaceName), out var shared))
-                shared.Former = known;
+                shared.Original = known;
             else
                 Restore(interfaceName, known);
         }
     }
 
-    private void Return((string Namespace, string Interface) key)
+    private void Release((string Namespace, string Interface) key)
     {
         lock (_gate)
         {
@@ -75,19 +77,19 @@ public sealed class ArpSettings
             if (--shared.Users > 0)
                 return;
             _known.Remove(key);
-            Restore(key.Interface, shared.Former);
+            Restore(key.Interface, shared.Original);
         }
     }
 
-    private static void Restore(string interfaceName, IEnumerable<(string Name, int Value)> former)
+    private static void Restore(string interfaceName, IEnumerable<(string Name, int Value)> original)
     {
-        foreach (var (name, value) in former.Where(one => one.Value < WantedOf(one.Name)))
+        foreach (var (name, value) in original.Where(one => one.Value < WantedOf(one.Name)))
             SystemSettings.Revert(PathOf(interfaceName, name), WantedOf(name), value);
     }
 
-    private static void Raise(string interfaceName, IEnumerable<(string Name, int Value)> present)
+    private static void Raise(string interfaceName, IEnumerable<(string Name, int Value)> current)
     {
-        foreach (var (name, _) in present.Where(one => one.Value < WantedOf(one.Name)))
+        foreach (var (name, _) in current.Where(one => one.Value < WantedOf(one.Name)))
             SystemSettings.Write(PathOf(interfaceName, name), WantedOf(name));
     }
 
@@ -101,27 +103,27 @@ public sealed class ArpSettings
     private static (string Namespace, string Interface) KeyOf(string interfaceName) =>
         (new FileInfo("/proc/thread-self/ns/net").LinkTarget ?? "", interfaceName);
 
-    /// <summary>Somebody's need of the settings of an interface.</summary>
-    internal sealed class Lease(ArpSettings owner, (string Namespace, string Interface) key, ImmutableArray<(string Name, int Value)> former) : IDisposable
+    /// <summary>One user's hold on the settings of an interface.</summary>
+    internal sealed class Lease(ArpSettings owner, (string Namespace, string Interface) key, ImmutableArray<(string Name, int Value)> original) : IDisposable
     {
-        private bool _isReturned;
+        private bool _isReleased;
 
-        /// <summary>What a crash guard is to restore, "sys:PATH=VALUE".</summary>
-        public IEnumerable<string> GuardItems => [.. former.Where(one => one.Value < WantedOf(one.Name))
+        /// <summary>The settings for the crash guard to restore, as "sys:PATH=VALUE".</summary>
+        public IEnumerable<string> GuardItems => [.. original.Where(one => one.Value < WantedOf(one.Name))
             .Select(one => string.Create(CultureInfo.InvariantCulture, $"sys:{PathOf(key.Interface, one.Name)}={one.Value}"))];
 
         public void Dispose()
         {
-            if (_isReturned)
+            if (_isReleased)
                 return;
-            _isReturned = true;
-            owner.Return(key);
+            _isReleased = true;
+            owner.Release(key);
         }
     }
 
     private sealed class Shared
     {
-        public ImmutableArray<(string Name, int Value)> Former { get; set; }
+        public ImmutableArray<(string Name, int Value)> Original { get; set; }
 
         public int Users { get; set; }
     }

@@ -7,16 +7,17 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// A tiny child process (a shell, about 1 MB) that takes the virtual addresses off when this process dies without a word, within
-/// milliseconds; the lifetime of the addresses alone would leave two owners for up to a second and a quarter. It notices by the
-/// end of a stream, so a stopped (SIGSTOP) process is left to the lifetime. Any one thread at a time.
+/// A small child process (a shell, about 1 MB) that removes the virtual addresses within milliseconds if this process crashes. Address
+/// expiry alone would leave two owners for up to 1.25 s. The child detects the crash by end of input, so a stopped process (SIGSTOP) still
+/// relies on expiry. Not thread-safe.
 /// </summary>
 public sealed class CrashGuard : IDisposable
 {
-    // Each line is a number and what is to be undone under it, or nothing any more: ADDRESS/LENGTH@INTERFACE, link:NUMBER, nft:TABLE of the netdev family,
-    // inet:TABLE, arp:TABLE, or sys:PATH=VALUE below /proc/sys. Links go behind the addresses, as the kernel takes its time for them. "done" ends in peace;
-    // the end of its input is a crash. A shell reads byte by byte, so it is told of changes only. Where it is permitted the child runs before ordinary
-    // processes until the addresses are off: the successor may be announcing them already. It also needs the processor, where both are guests of one machine.
+    // Each input line is a number and the item to undo, or only a number to clear that item. Items are ADDRESS/LENGTH@INTERFACE,
+    // link:NUMBER, nft:TABLE (netdev family), inet:TABLE, arp:TABLE, or sys:PATH=VALUE below /proc/sys. Links are deleted after addresses,
+    // because that is slow. "done" is a normal exit; end of input is a crash. A shell reads byte by byte, so only changes are sent. If
+    // permitted, the child has real-time priority until the addresses are removed, because the successor may already be announcing them.
+    // The successor also needs the CPU if both are guests on one host.
     private const string Script = """
         exec >/dev/null 2>&1
         trap '' HUP INT QUIT TERM
@@ -64,7 +65,7 @@ public sealed class CrashGuard : IDisposable
     private static readonly string[] Folders = ["/usr/sbin", "/sbin", "/usr/bin", "/bin", "/usr/local/sbin", "/usr/local/bin"];
 
     private readonly ChildProcess _child;
-    private readonly Dictionary<string, int> _numbers = [];     // of what the child is to undo, from 1
+    private readonly Dictionary<string, int> _numbers = [];     // item numbers, starting at 1
     private readonly Stack<int> _free = [];
 
     private CrashGuard(ChildProcess child) => _child = child;
@@ -73,9 +74,9 @@ public sealed class CrashGuard : IDisposable
     public int ChildId => _child.Id;
 
     /// <summary>Starts the child in the network namespace of the calling thread.</summary>
-    /// <param name="missing">Why there is none, for the operator.</param>
-    /// <param name="inherited">A descriptor that is to stay open until all is undone; negative: none.</param>
-    /// <returns>Null when the machine lacks iproute2 or a shell.</returns>
+    /// <param name="missing">A message for the operator if the guard cannot start.</param>
+    /// <param name="inherited">A descriptor to keep open until cleanup is complete; negative for none.</param>
+    /// <returns>Null if iproute2 or a shell is missing.</returns>
     public static CrashGuard? TryStart(out string? missing, int inherited = -1)
     {
         missing = null;
@@ -88,8 +89,8 @@ public sealed class CrashGuard : IDisposable
 
         try
         {
-            // In a session of its own, so that no signal to our process group reaches it.
-            return new CrashGuard(ChildProcess.Start("/bin/sh", ["-c", Script], [$"PATH={string.Join(':', Folders)}"], listens: true, inherited));
+            // The child has its own session, so signals to our process group do not reach it.
+            return new CrashGuard(ChildProcess.Start("/bin/sh", ["-c", Script], [$"PATH={string.Join(':', Folders)}"], connectInput: true, inherited));
         }
         catch (LinuxException e)
         {
@@ -98,16 +99,18 @@ public sealed class CrashGuard : IDisposable
         }
     }
 
-    /// <summary>What takes the addresses of a VIP off its interface.</summary>
+    /// <summary>The cleanup items that remove a VIP's addresses from its interface.</summary>
     public static IEnumerable<string> AddressItems(VipSettings vip) =>
         vip.IsAddressOwner ? [] : vip.Addresses.Select(address => AddressItem(address, vip.VirtualMac?.Link ?? vip.Interface));
 
-    /// <summary>What takes an address off, as this process has put it on: of IPv4 with the length of a host's (<see cref="NetlinkAddressTable"/>).</summary>
+    /// <summary>
+    /// The cleanup item for an address in the form in which it was added: /32 for IPv4 (<see cref="NetlinkAddressTable"/>).
+    /// </summary>
     public static string AddressItem(IpPrefix address, string interfaceName) =>
         $"{(address.Address.AddressFamily == AddressFamily.InterNetwork ? address with { Length = 32 } : address)}@{interfaceName}";
 
     /// <summary>
-    /// Replaces what is to be undone. Each item has no spaces and is "ADDRESS/LENGTH@INTERFACE", "link:NUMBER", "nft:TABLE", "inet:TABLE",
+    /// Replaces the cleanup list. Each item has no spaces and is "ADDRESS/LENGTH@INTERFACE", "link:NUMBER", "nft:TABLE", "inet:TABLE",
     /// "arp:TABLE", "sys:PATH=VALUE" or "forwarding:INTERFACE". The last is skipped if another program has turned ip_forward on.
     /// </summary>
     public void Watch(IEnumerable<string> items)
@@ -131,20 +134,20 @@ public sealed class CrashGuard : IDisposable
             Write(lines.ToString());
     }
 
-    /// <summary>Sends the child home and waits for it briefly.</summary>
+    /// <summary>Makes the child exit without cleanup, and waits briefly for it.</summary>
     public void Dispose()
     {
         Write("done\n");
-        if (!_child.Ended.Wait(TimeSpan.FromSeconds(2)))
+        if (!_child.Completion.Wait(TimeSpan.FromSeconds(2)))
             _child.SignalGroup(ChildProcess.SigKill);
         _child.Dispose();
     }
 
-    /// <summary>Leaves the child without a word, as a crash of this process would, and waits until it has undone everything.</summary>
+    /// <summary>Simulates a crash by closing the child's input, and waits for the cleanup to finish.</summary>
     internal void Abandon()
     {
         _child.Output.Dispose();
-        _child.Ended.Wait();
+        _child.Completion.Wait();
         _child.Dispose();
     }
 
@@ -156,7 +159,7 @@ public sealed class CrashGuard : IDisposable
         }
         catch (SocketException)
         {
-            // The child was killed by somebody else; the lifetime of the addresses remains.
+            // Another process killed the child. The addresses still expire.
         }
     }
 

@@ -3,37 +3,40 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Link;
 
 /// <summary>One address on one interface.</summary>
-/// <param name="InterfaceIndex">Kernel's number of the interface.</param>
-/// <param name="PrefixLength">0-32, with IPv6 0-128.</param>
+/// <param name="InterfaceIndex">The kernel's interface index.</param>
+/// <param name="PrefixLength">0-32, or 0-128 for IPv6.</param>
 public readonly record struct InterfaceAddress(int InterfaceIndex, WireAddress Address, byte PrefixLength)
 {
-    /// <summary>Whether the interface is a link of the virtual router's own: what belongs to its prefix is still reached by the node's own interface.</summary>
+    /// <summary>
+    /// Whether the interface is the virtual router's dedicated link. The rest of the prefix is still routed through the node's own
+    /// interface.
+    /// </summary>
     public bool IsOnOwnLink { get; init; }
 }
 
-/// <summary>The kernel's table of addresses as the redundancy thread changes it. Calls return at once and never throw; one thread.</summary>
+/// <summary>The kernel's address table, as used by the redundancy thread. Calls never block or throw. Not thread-safe.</summary>
 public interface IAddressTable
 {
-    /// <summary>Adds addresses, or renews them, with a short lifetime that <see cref="Renew"/> must extend.</summary>
-    /// <returns>0, or errno of the first that was refused; the others are added all the same.</returns>
+    /// <summary>Adds or renews addresses with a short lifetime that <see cref="Renew"/> must extend.</summary>
+    /// <returns>0, or the errno of the first failure. The other addresses are still added.</returns>
     int Add(ReadOnlySpan<InterfaceAddress> addresses);
 
-    /// <summary>Starts the lifetime again, for all in one write; adds what somebody else has removed.</summary>
-    /// <returns>0, or errno of the first that was refused.</returns>
+    /// <summary>Renews all lifetimes in one write, and restores addresses that another program has removed.</summary>
+    /// <returns>0, or the errno of the first failure.</returns>
     int Renew(ReadOnlySpan<InterfaceAddress> addresses);
 
     /// <summary>
-    /// Has the node's own IPv6 addresses usable that duplicate address detection holds back, or has given up because another node had them
-    /// until now. They keep no lifetime; others, and what is not there, stay as they are.
+    /// Makes the node's own IPv6 addresses usable if duplicate address detection is pending, or has failed because another node held them
+    /// until now. They get no lifetime. Other addresses, and missing ones, are not changed.
     /// </summary>
-    /// <returns>0, or errno of the first failure.</returns>
-    int Settle(ReadOnlySpan<InterfaceAddress> addresses);
+    /// <returns>0, or the errno of the first failure.</returns>
+    int SkipDuplicateDetection(ReadOnlySpan<InterfaceAddress> addresses);
 
-    /// <summary>Puts a link up; one that is up stays so.</summary>
+    /// <summary>Sets a link up. Idempotent.</summary>
     /// <returns>0 or errno.</returns>
-    int Raise(int interfaceIndex);
+    int SetLinkUp(int interfaceIndex);
 
-    /// <summary>Removes these, whatever prefix lengths they are there with; one that is not there is no failure.</summary>
-    /// <returns>0, or errno of the first failure.</returns>
+    /// <summary>Removes the addresses, whatever their prefix length. A missing address is not an error.</summary>
+    /// <returns>0, or the errno of the first failure.</returns>
     int Remove(ReadOnlySpan<InterfaceAddress> addresses);
 }

@@ -2,27 +2,30 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Link;
 
-/// <summary>Takes a received frame; the bytes are valid during the call only.</summary>
+/// <summary>Handles a received frame. The bytes are valid only during the call.</summary>
 public delegate void FrameHandler(ReadOnlySpan<byte> frame);
 
 /// <summary>Sends and captures whole Ethernet frames on one interface.</summary>
 public interface ILinkPort : IDisposable
 {
-    /// <summary>Starts to capture.</summary>
-    /// <param name="received">Called for each frame that passes the filter, on a thread of the port's own.</param>
-    /// <param name="stopped">Called once if capturing ends by itself, such as when the interface goes down.</param>
-    /// <exception cref="LinkException">The interface has gone meanwhile.</exception>
+    /// <summary>Starts capturing.</summary>
+    /// <param name="received">Called on the port's own thread for each frame that passes the filter.</param>
+    /// <param name="stopped">Called once if the capture stops unexpectedly, for example when the interface goes down.</param>
+    /// <exception cref="LinkException">The interface no longer exists.</exception>
     void Start(FrameHandler received, Action stopped);
 
-    /// <summary>Frames that the kernel's capture buffer had no room for; 0 once the port is closed. Any thread; never throws.</summary>
+    /// <summary>Frames lost because the kernel's capture buffer was full; 0 once the port is closed. Thread-safe; never throws.</summary>
     long Lost { get; }
 
-    /// <summary>Sends one frame; never throws. Any one thread.</summary>
-    /// <returns>False if the system did not take it.</returns>
+    /// <summary>Sends one frame. Never throws. One thread at a time.</summary>
+    /// <returns>False if the kernel rejected it.</returns>
     bool Send(ReadOnlySpan<byte> frame);
 
-    /// <summary>Sends one IP packet, its header included, by the system's routes and neighbour table; never throws or waits. Any one thread.</summary>
-    /// <returns>False if the system did not take it.</returns>
+    /// <summary>
+    /// Sends one IP packet, including its header, using the kernel's routes and neighbour table. Never blocks or throws. One thread at a
+    /// time.
+    /// </summary>
+    /// <returns>False if the kernel rejected it.</returns>
     bool SendPacket(ReadOnlySpan<byte> packet, WireAddress destination);
 }
 

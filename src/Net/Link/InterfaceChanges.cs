@@ -5,8 +5,8 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// Tells whether interfaces or their IPv4 addresses have changed, by the kernel's notices, and what they are. One thread; belongs to the network namespace of
-/// the thread that makes it.
+/// Lists interfaces, and uses kernel notifications to detect changes to them or their IPv4 addresses. Not thread-safe; bound to the network
+/// namespace of the creating thread.
 /// </summary>
 internal sealed class InterfaceChanges : IDisposable
 {
@@ -16,31 +16,34 @@ internal sealed class InterfaceChanges : IDisposable
     private readonly byte[] _buffer = new byte[32 * 1024];
     private bool _isNew = true;
 
-    public InterfaceChanges() => _socket.PassOverRenewals();
+    public InterfaceChanges() => _socket.FilterOutRenewals();
 
-    /// <summary>Whether anything has changed since the last call; the first time: yes. Never waits.</summary>
-    public bool TakeAny()
+    /// <summary>Returns whether anything has changed since the last call. The first call returns true. Never blocks.</summary>
+    public bool ConsumeChanges()
     {
         var any = _isNew;
         _isNew = false;
         while (_socket.Receive(_buffer) is > 0 or -Errno.NoBufferSpace)
-            any = true;     // lost notices are changes too
+            any = true;     // lost notifications count as changes
         return any;
     }
 
-    /// <summary>The machine's interfaces but lo and those that this program has made, each with its first IPv4 address that is no VIP of ours; empty: it has none.</summary>
-    /// <exception cref="LinuxException">No descriptor is left.</exception>
-    public static IReadOnlyList<(string Interface, string Address)> Look()
+    /// <summary>
+    /// Lists the interfaces except lo and those that this program created. Each has its first IPv4 address that is not one of our VIPs, or
+    /// an empty string.
+    /// </summary>
+    /// <exception cref="LinuxException">No file descriptor is available.</exception>
+    public static IReadOnlyList<(string Interface, string Address)> ListInterfaces()
     {
         var addresses = OwnAddresses();
-        return [.. Macvlan.All().Where(link => link.Name != Loopback && link.Name.All(IsPlain) && !VirtualLinks.IsOurs(link))
+        return [.. Macvlan.All().Where(link => link.Name != Loopback && link.Name.All(IsSafeCharacter) && !VirtualLinks.IsOurs(link))
             .Select(link => (link.Name, addresses.TryGetValue(link.Index, out var address) ? $"{address}" : ""))];
     }
 
     public void Dispose() => _socket.Dispose();
 
-    // A name goes into scripts; the kernel takes quotation marks and asterisks in them too.
-    private static bool IsPlain(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-' or '@';
+    // Names are inserted into scripts, and the kernel allows quotation marks and asterisks in them.
+    private static bool IsSafeCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-' or '@';
 
     private static Dictionary<int, IPAddress> OwnAddresses()
     {
@@ -55,7 +58,7 @@ internal sealed class InterfaceChanges : IDisposable
         for (var length = socket.Receive(buffer); length > 0; length = socket.Receive(buffer))
         {
             ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
-            while (NetlinkMessage.TryTake(ref datagram, out var type, out var body))
+            while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
                 // struct ifaddrmsg: family, prefix length, flags, scope, index.
                 if (type == NetlinkMessage.NewAddress && body[3] != NetlinkMessage.HostScope

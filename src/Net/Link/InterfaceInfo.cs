@@ -6,40 +6,44 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Link;
 
-/// <summary>A network interface at one moment, as rtnetlink describes it in the namespace of the asking thread.</summary>
-/// <param name="HasCarrier">Up and its link is there (IFF_UP and IFF_LOWER_UP).</param>
+/// <summary>A snapshot of a network interface from rtnetlink, in the calling thread's namespace.</summary>
+/// <param name="HasCarrier">IFF_UP and IFF_LOWER_UP are both set.</param>
 /// <param name="Mac">Zero if it has no Ethernet address.</param>
 /// <param name="Addresses">Its IPv4 addresses in the kernel's order; the first is the primary one.</param>
 public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacAddress Mac, ImmutableArray<WireAddress> Addresses)
 {
     private const uint Up = 1 << 0;             // IFF_UP, linux/if.h
     private const uint LowerUp = 1 << 16;       // IFF_LOWER_UP
-    private const int LongestName = 15;         // IFNAMSIZ - 1
+    private const int MaxNameLength = 15;         // IFNAMSIZ - 1
     private const byte LinkScope = 253;         // RT_SCOPE_LINK, linux/rtnetlink.h
     private const byte Permanent = 0x80;        // IFA_F_PERMANENT, linux/if_addr.h: no lifetime
     private const byte Tentative = 0x40;        // IFA_F_TENTATIVE
-    private const byte NotYetGood = 0x48;       // that and IFA_F_DADFAILED
-    private const byte NotOwn = 0x69;           // those, IFA_F_TEMPORARY and IFA_F_DEPRECATED, as our VIPs are
+    private const byte TentativeOrFailed = 0x48;       // IFA_F_TENTATIVE and IFA_F_DADFAILED
+    private const byte NotOwn = 0x69;           // those two, IFA_F_TEMPORARY and IFA_F_DEPRECATED (which our VIPs have)
 
-    /// <summary>Those of <see cref="Addresses"/> that are the node's own: VIPs of ours have another scope (<see cref="NetlinkAddressTable"/>).</summary>
+    /// <summary>
+    /// The subset of <see cref="Addresses"/> that are the node's own. Our VIPs have a different scope (<see cref="NetlinkAddressTable"/>).
+    /// </summary>
     public ImmutableArray<WireAddress> OwnV4 { get; init; } = [];
 
-    /// <summary>Its own IPv6 link-local address; default: it has none, or duplicate address detection (RFC 4862) has not let it pass yet.</summary>
+    /// <summary>
+    /// The IPv6 link-local address; default if there is none or it has not yet passed duplicate address detection (RFC 4862).
+    /// </summary>
     public WireAddress LinkLocal { get; init; }
 
-    /// <summary>Its own other IPv6 addresses that are good, in the kernel's order.</summary>
+    /// <summary>The node's other usable IPv6 addresses, in the kernel's order.</summary>
     public ImmutableArray<WireAddress> GlobalsV6 { get; init; } = [];
 
-    /// <summary>Duplicate address detection waits for no address.</summary>
-    public bool IsSettled { get; init; } = true;
+    /// <summary>True if no address is waiting for duplicate address detection.</summary>
+    public bool IsDuplicateDetectionDone { get; init; } = true;
 
-    /// <summary>The node forwards IPv6 that comes in here.</summary>
+    /// <summary>True if IPv6 forwarding is enabled on this interface.</summary>
     public bool IsRouter { get; init; }
 
-    /// <summary>The interface of a name; null if there is none.</summary>
+    /// <summary>Finds an interface by name; null if there is none.</summary>
     public static InterfaceInfo? Find(string name)
     {
-        if (name.Length is 0 or > LongestName)
+        if (name.Length is 0 or > MaxNameLength)
             return null;
         using var socket = new NetlinkSocket();
         var buffer = new byte[32 * 1024];
@@ -50,7 +54,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
         if (errno != 0)
             throw new LinuxException("RTM_GETLINK", errno);
         ReadOnlySpan<byte> datagram = buffer.AsSpan(0, Math.Max(0, socket.Receive(buffer)));
-        if (!NetlinkMessage.TryTake(ref datagram, out var type, out var body) || type != NetlinkMessage.NewLink)
+        if (!NetlinkMessage.TryReadNext(ref datagram, out var type, out var body) || type != NetlinkMessage.NewLink)
             return null;
         var index = MemoryMarshal.Read<int>(body[4..]);
         var info = new InterfaceInfo(name, index, HasCarrierIn(body), MacIn(body), []) { IsRouter = Forwards(name) };
@@ -64,7 +68,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
         return (flags & (Up | LowerUp)) == (Up | LowerUp);
     }
 
-    /// <summary>Reads the hardware address of an RTM_NEWLINK body; default: it has none of six bytes.</summary>
+    /// <summary>Reads the MAC address of an RTM_NEWLINK body; default if it has no six-byte address.</summary>
     internal static MacAddress MacIn(ReadOnlySpan<byte> body)
     {
         var mac = NetlinkMessage.Find(body[NetlinkMessage.LinkSize..], NetlinkMessage.LinkAddress);
@@ -99,7 +103,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
         for (var length = socket.Receive(buffer); length > 0; length = socket.Receive(buffer))
         {
             ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
-            while (NetlinkMessage.TryTake(ref datagram, out var type, out var body))
+            while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
                 if (type != NetlinkMessage.NewAddress || MemoryMarshal.Read<int>(body[4..]) != info.Index)
                     continue;
@@ -117,8 +121,8 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
                 // struct ifaddrmsg: family, prefix length, flags, scope.
                 var (flags, isLinkLocal) = (body[2], body[3] == LinkScope);
                 var address = WireAddress.Read(NetlinkMessage.Find(attributes, NetlinkMessage.IfaAddress));
-                isSettled &= (flags & NotYetGood) != Tentative;
-                if (isLinkLocal && linkLocal.IsNone && (flags & (Permanent | NotYetGood)) == Permanent)
+                isSettled &= (flags & TentativeOrFailed) != Tentative;
+                if (isLinkLocal && linkLocal.IsNone && (flags & (Permanent | TentativeOrFailed)) == Permanent)
                     linkLocal = address;
                 else if (!isLinkLocal && (flags & NotOwn) == 0)
                     globals.Add(address);
@@ -131,7 +135,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
             OwnV4 = own.ToImmutable(),
             LinkLocal = linkLocal,
             GlobalsV6 = globals.ToImmutable(),
-            IsSettled = isSettled,
+            IsDuplicateDetectionDone = isSettled,
         };
     }
 }

@@ -5,21 +5,21 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Link;
 
 /// <summary>A change of an interface.</summary>
-/// <param name="Index">0: notices were lost, look at every interface.</param>
-/// <param name="HasCarrier">False also when the interface is gone.</param>
+/// <param name="Index">0 if notifications were lost and every interface must be checked.</param>
+/// <param name="HasCarrier">Also false if the interface is gone.</param>
 /// <param name="IsGone">The interface was removed, or moved to another namespace.</param>
 internal readonly record struct LinkNotice(int Index, bool HasCarrier, bool IsGone)
 {
-    /// <summary>Its hardware address; default: the notice does not say.</summary>
+    /// <summary>The MAC address; default if the notification has none.</summary>
     public MacAddress Mac { get; init; }
 
-    /// <summary>An IPv4 address that the interface has lost; default: this is about the interface itself.</summary>
+    /// <summary>An IPv4 address that was removed; default if the notification is about the interface itself.</summary>
     public WireAddress Removed { get; init; }
 }
 
 /// <summary>
-/// The kernel's notices of carriers that come and go, of new hardware addresses, and of IPv4 addresses that go. One thread reads; belongs to the namespace of
-/// the thread that makes it.
+/// Reads kernel notifications of carrier changes, MAC address changes and removed IPv4 addresses. Single reader; bound to the namespace of
+/// the creating thread.
 /// </summary>
 internal sealed class LinkWatcher : IDisposable
 {
@@ -30,7 +30,7 @@ internal sealed class LinkWatcher : IDisposable
     private int _start;
     private int _end;
 
-    public LinkWatcher() => _socket.PassOverRenewals();
+    public LinkWatcher() => _socket.FilterOutRenewals();
 
     /// <summary>Readable when <see cref="TryNext"/> has something.</summary>
     public int Fd => _socket.Fd;
@@ -42,7 +42,7 @@ internal sealed class LinkWatcher : IDisposable
         while (true)
         {
             ReadOnlySpan<byte> rest = _buffer.AsSpan(_start.._end);
-            if (NetlinkMessage.TryTake(ref rest, out var type, out var body))
+            if (NetlinkMessage.TryReadNext(ref rest, out var type, out var body))
             {
                 _start = _end - rest.Length;
                 if (type == NetlinkMessage.DelAddress && body.Length >= NetlinkMessage.AddressSize
@@ -55,7 +55,7 @@ internal sealed class LinkWatcher : IDisposable
                 if (type is not (NetlinkMessage.NewLink or NetlinkMessage.DelLink) || body.Length < NetlinkMessage.LinkSize)
                     continue;
                 if (body[0] != AnyFamily)
-                    continue;   // a bridge speaks of its ports in the same words: one that left the bridge is not gone
+                    continue;   // a bridge uses the same messages for its ports, and a port that left the bridge still exists
                 var carrier = type == NetlinkMessage.NewLink && InterfaceInfo.HasCarrierIn(body);
                 notice = new LinkNotice(MemoryMarshal.Read<int>(body[4..]), carrier, type == NetlinkMessage.DelLink) { Mac = InterfaceInfo.MacIn(body) };
                 return true;

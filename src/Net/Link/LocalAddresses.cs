@@ -6,7 +6,7 @@ namespace HaActors.Net.Link;
 /// <summary>The addresses of the calling thread's network namespace.</summary>
 internal static class LocalAddresses
 {
-    /// <exception cref="LinuxException">The kernel does not tell.</exception>
+    /// <exception cref="LinuxException">The query failed.</exception>
     public static HashSet<WireAddress> All()
     {
         using var socket = new NetlinkSocket();
@@ -15,7 +15,7 @@ internal static class LocalAddresses
         NetlinkDump.Read(socket, buffer, end, NetlinkMessage.NewAddress, "RTM_GETADDR", body =>
         {
             var attributes = body[NetlinkMessage.AddressSize..];
-            // IPv6 has the second only; that of IPv4 may be the other end's.
+            // IPv6 has only IFA_ADDRESS. For IPv4 that attribute may be the peer's address.
             var address = NetlinkMessage.Find(attributes, NetlinkMessage.IfaLocal) is { IsEmpty: false } local ? local : NetlinkMessage.Find(attributes, NetlinkMessage.IfaAddress);
             all.Add(WireAddress.Read(address));
         });

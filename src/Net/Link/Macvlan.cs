@@ -5,33 +5,33 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Link;
 
-/// <summary>A link with what tells ours from others'.</summary>
-/// <param name="Kind">Such as macvlan; empty: a real one.</param>
+/// <summary>A link, with the properties that identify it as ours.</summary>
+/// <param name="Kind">For example macvlan; empty for a physical link.</param>
 /// <param name="Alias">Its ifalias.</param>
 internal readonly record struct LinkDescription(int Index, string Name, string Kind, string Alias);
 
 /// <summary>
-/// Links of the kernel's driver macvlan: a hardware address of its own on an interface that keeps its own. In the namespace of the calling
-/// thread; each call waits for the kernel, some 10 ms where a link goes down. Results are 0 or errno.
+/// Manages macvlan links, which add a second MAC address to an interface. Works in the calling thread's namespace. Each call blocks on the
+/// kernel, for about 10 ms if a link goes down. Results are 0 or errno.
 /// </summary>
 internal static class Macvlan
 {
     public const string Kind = "macvlan";
 
-    // MACVLAN_MODE_PRIVATE of linux/if_link.h. The mode also decides what becomes of a frame from another holder of the same address: private
-    // takes it in, the default drops it.
+    // MACVLAN_MODE_PRIVATE of linux/if_link.h. Private mode receives frames from another holder of the same MAC address; the default mode
+    // drops them.
     private const uint Private = 1;
 
-    private const int LongestMessage = 512;
+    private const int MaxMessageLength = 512;
 
-    /// <summary>The link of a name; null if there is none.</summary>
+    /// <summary>Finds a link by name; null if there is none.</summary>
     public static LinkDescription? Find(string name)
     {
         LinkDescription? found = null;
-        Span<byte> message = stackalloc byte[LongestMessage];
+        Span<byte> message = stackalloc byte[MaxMessageLength];
         var end = NetlinkMessage.Begin(message, NetlinkMessage.GetLink, NetlinkMessage.Request, NetlinkMessage.LinkSize);
         end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkName, Text(name));
-        _ = Talk(message, end, link => found = link);
+        _ = Execute(message, end, link => found = link);
         return found;
     }
 
@@ -39,16 +39,16 @@ internal static class Macvlan
     public static IReadOnlyList<LinkDescription> All()
     {
         var all = new List<LinkDescription>();
-        Span<byte> message = stackalloc byte[LongestMessage];
+        Span<byte> message = stackalloc byte[MaxMessageLength];
         var end = NetlinkMessage.Begin(message, NetlinkMessage.GetLink, NetlinkMessage.Request | NetlinkMessage.Dump, NetlinkMessage.LinkSize);
-        _ = Talk(message, end, all.Add);
+        _ = Execute(message, end, all.Add);
         return all;
     }
 
-    /// <summary>Makes one, down; EEXIST if a link has that name.</summary>
+    /// <summary>Creates a link in the down state. Returns EEXIST if the name is taken.</summary>
     public static int Create(string name, int parent, MacAddress mac)
     {
-        Span<byte> message = stackalloc byte[LongestMessage];
+        Span<byte> message = stackalloc byte[MaxMessageLength];
         Span<byte> data = stackalloc byte[16];
         Span<byte> kind = stackalloc byte[64];
         Span<byte> address = stackalloc byte[MacAddress.Size];
@@ -62,27 +62,27 @@ internal static class Macvlan
         end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkParent, MemoryMarshal.AsBytes(link));
         end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkName, Text(name));
         end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkAddress, address);
-        return Talk(message, NetlinkMessage.Append(message, end, NetlinkMessage.LinkKind, kind), null);
+        return Execute(message, NetlinkMessage.Append(message, end, NetlinkMessage.LinkKind, kind), null);
     }
 
-    /// <summary>Gives a link its ifalias, which the kernel does not take when it makes one.</summary>
+    /// <summary>Sets the ifalias, which the kernel does not accept at creation.</summary>
     public static int SetAlias(int index, string alias)
     {
-        Span<byte> message = stackalloc byte[LongestMessage];
-        return Talk(message, NetlinkMessage.Append(message, Begin(message, NetlinkMessage.NewLink, index), NetlinkMessage.LinkAlias, Encoding.UTF8.GetBytes(alias)), null);
+        Span<byte> message = stackalloc byte[MaxMessageLength];
+        return Execute(message, NetlinkMessage.Append(message, Begin(message, NetlinkMessage.NewLink, index), NetlinkMessage.LinkAlias, Encoding.UTF8.GetBytes(alias)), null);
     }
 
-    /// <summary>Puts a link down: it neither sends nor takes anything any more.</summary>
-    public static int Lower(int index)
+    /// <summary>Sets a link down, so that it neither sends nor receives.</summary>
+    public static int SetDown(int index)
     {
-        Span<byte> message = stackalloc byte[LongestMessage];
-        return Talk(message, NetlinkMessage.WriteLinkState(message, index, up: false), null);
+        Span<byte> message = stackalloc byte[MaxMessageLength];
+        return Execute(message, NetlinkMessage.WriteLinkState(message, index, up: false), null);
     }
 
     public static int Delete(int index)
     {
-        Span<byte> message = stackalloc byte[LongestMessage];
-        return Talk(message, Begin(message, NetlinkMessage.DelLink, index), null);
+        Span<byte> message = stackalloc byte[MaxMessageLength];
+        return Execute(message, Begin(message, NetlinkMessage.DelLink, index), null);
     }
 
     private static int Begin(Span<byte> message, ushort type, int index)
@@ -94,7 +94,7 @@ internal static class Macvlan
 
     private static byte[] Text(string name) => Encoding.UTF8.GetBytes(name + '\0');
 
-    private static int Talk(Span<byte> message, int end, Action<LinkDescription>? take)
+    private static int Execute(Span<byte> message, int end, Action<LinkDescription>? onLink)
     {
         NetlinkMessage.End(message, end);
         using var socket = NetlinkSocket.TryOpen(out var errno);
@@ -104,12 +104,12 @@ internal static class Macvlan
         for (var length = socket.Receive(buffer); length > 0; length = socket.Receive(buffer))
         {
             ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
-            while (NetlinkMessage.TryTake(ref datagram, out var type, out var body))
+            while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
                 if (type == NetlinkMessage.Error)
                     return NetlinkMessage.ErrorOf(body);
                 if (type == NetlinkMessage.NewLink)
-                    take?.Invoke(Describe(body));
+                    onLink?.Invoke(Describe(body));
             }
         }
 

@@ -4,11 +4,13 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Link;
 
-/// <summary>A machine on the segment that this node has to do with.</summary>
+/// <summary>A host on the segment that this node communicates with.</summary>
 /// <param name="IsGateway">Routes of this node go through it.</param>
 internal readonly record struct Neighbour(WireAddress Address, MacAddress Mac, bool IsGateway);
 
-/// <summary>The kernel's neighbours (<c>ip neigh</c>) and gateways (<c>ip route</c>) of an interface, in the namespace of the asking thread.</summary>
+/// <summary>
+/// The kernel's neighbours (<c>ip neigh</c>) and gateways (<c>ip route</c>) of an interface, in the calling thread's namespace.
+/// </summary>
 internal static class NeighbourTable
 {
     private const ushort NewRoute = 24;         // RTM_NEWROUTE, linux/rtnetlink.h
@@ -23,13 +25,13 @@ internal static class NeighbourTable
     private const ushort RouteInterface = 4;    // RTA_OIF
     private const ushort RouteGateway = 5;      // RTA_GATEWAY
 
-    // NUD_REACHABLE, NUD_STALE, NUD_DELAY, NUD_PROBE, NUD_PERMANENT: those whose hardware address is worth something.
+    // NUD_REACHABLE, NUD_STALE, NUD_DELAY, NUD_PROBE, NUD_PERMANENT: the states with a usable MAC address.
     private const ushort Known = 0x02 | 0x04 | 0x08 | 0x10 | 0x80;
 
-    private const ushort Unanswered = 0x01 | 0x20;      // NUD_INCOMPLETE, NUD_FAILED
+    private const ushort Unresolved = 0x01 | 0x20;      // NUD_INCOMPLETE, NUD_FAILED
 
-    /// <summary>One for each hardware address and family, gateways first. May block for moments; allocates.</summary>
-    /// <exception cref="LinuxException">The kernel refused the question.</exception>
+    /// <summary>Returns one neighbour per MAC address and family, gateways first. May block briefly; allocates.</summary>
+    /// <exception cref="LinuxException">The kernel rejected the request.</exception>
     public static IReadOnlyList<Neighbour> Read(int interfaceIndex)
     {
         using var socket = new NetlinkSocket();
@@ -61,34 +63,34 @@ internal static class NeighbourTable
     }
 
     /// <summary>
-    /// Has the kernel ask at once for neighbours that have not answered, when somebody wants to reach them: it waits a second from one question to the next.
-    /// May block for moments; allocates.
+    /// Deletes unresolved entries, so that the kernel resolves them immediately on next use instead of waiting a second between attempts.
+    /// May block briefly; allocates.
     /// </summary>
-    /// <exception cref="LinuxException">The kernel refused the question.</exception>
-    public static void ForgetUnanswered(int interfaceIndex)
+    /// <exception cref="LinuxException">The kernel rejected the request.</exception>
+    public static void DeleteUnresolved(int interfaceIndex)
     {
         using var socket = new NetlinkSocket();
-        var forget = new List<byte[]>();
+        var deletions = new List<byte[]>();
         Dump(socket, GetNeighbour, NeighbourSize, NewNeighbour, body =>
         {
-            if (MemoryMarshal.Read<int>(body[4..]) != interfaceIndex || (MemoryMarshal.Read<ushort>(body[8..]) & Unanswered) == 0)
+            if (MemoryMarshal.Read<int>(body[4..]) != interfaceIndex || (MemoryMarshal.Read<ushort>(body[8..]) & Unresolved) == 0)
                 return;
             var message = new byte[NetlinkMessage.HeaderSize + NeighbourSize + 4 + WireAddress.V6Size];
             var end = NetlinkMessage.Begin(message, DelNeighbour, NetlinkMessage.Request | NetlinkMessage.Acknowledge, NeighbourSize);
             body[..NeighbourSize].CopyTo(message.AsSpan(NetlinkMessage.HeaderSize));
             end = NetlinkMessage.Append(message, end, NeighbourAddress, NetlinkMessage.Find(body[NeighbourSize..], NeighbourAddress));
             NetlinkMessage.End(message, end);
-            forget.Add(message[..end]);
+            deletions.Add(message[..end]);
         });
-        // One that has answered meanwhile, or has gone, is no failure.
-        foreach (var message in forget)
+        // An entry that has been resolved or removed in the meantime is not an error.
+        foreach (var message in deletions)
             _ = socket.Send(message);
     }
 
-    private static void Dump(NetlinkSocket socket, ushort question, int fixedSize, ushort answer, Action<ReadOnlySpan<byte>> read)
+    private static void Dump(NetlinkSocket socket, ushort requestType, int fixedSize, ushort replyType, Action<ReadOnlySpan<byte>> read)
     {
         var buffer = new byte[32 * 1024];
-        var end = NetlinkMessage.Begin(buffer, question, NetlinkMessage.Request | NetlinkMessage.Dump, fixedSize);
-        NetlinkDump.Read(socket, buffer, end, answer, $"rtnetlink message {question}", read);
+        var end = NetlinkMessage.Begin(buffer, requestType, NetlinkMessage.Request | NetlinkMessage.Dump, fixedSize);
+        NetlinkDump.Read(socket, buffer, end, replyType, $"rtnetlink message {requestType}", read);
     }
 }

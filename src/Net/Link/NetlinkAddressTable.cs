@@ -4,21 +4,21 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// <see cref="IAddressTable"/> by rtnetlink, a batch a write. Addresses carry a lifetime, so that the kernel takes them off when
-/// the process no longer runs, whatever stopped it: 1.0-1.25 s after the last renewal (measured on Linux 6.18, HZ 250; a lifetime
-/// of 2 s ended after 2.0-2.5 s). The node's own connections never come from them, whatever becomes of its own address: those of IPv4 stand for
-/// themselves, as /32, and have the scope of the host, which the kernel passes over when it looks for a source (inet_select_addr of
-/// net/ipv4/devinet.c); those of IPv6 are never preferred. IPv6 addresses are usable at once, as duplicate address detection would keep them silent
-/// for a second and more; and they bring no route to their prefix, as its end would be the end of the same route of the node's own address.
+/// Implements <see cref="IAddressTable"/> with rtnetlink, one batch per write. Addresses have a lifetime, so the kernel removes them
+/// 1.0-1.25 s after the last renewal if the process stops for any reason (measured on Linux 6.18, HZ 250; a 2 s lifetime expired after
+/// 2.0-2.5 s). They are never chosen as the source of the node's own connections, even if its own address is lost. IPv4 addresses are added
+/// as /32 with host scope, which source selection skips (inet_select_addr in net/ipv4/devinet.c), and IPv6 addresses are never preferred.
+/// IPv6 addresses skip duplicate address detection, which would delay them by a second or more. They add no prefix route, because its
+/// expiry would also remove the same route of the node's own address.
 /// </summary>
 public sealed class NetlinkAddressTable : IAddressTable, IDisposable
 {
-    /// <summary>ifa_valid of struct ifa_cacheinfo, seconds. The shortest that the kernel counts.</summary>
+    /// <summary>ifa_valid of struct ifa_cacheinfo, in seconds. This is the shortest lifetime that the kernel supports.</summary>
     public const uint LifetimeSeconds = 1;
 
     // Acknowledgements of one batch must fit the default receive buffer (net.core.rmem_default, 212992 bytes, about 1 KiB each).
     private const int BatchSize = 64;
-    private const int LongestMessage = 96;
+    private const int MaxMessageLength = 96;
 
     private const uint NoDetection = 0x02;      // IFA_F_NODAD, linux/if_addr.h
     private const uint Tentative = 0x40;        // IFA_F_TENTATIVE, also with IFA_F_DADFAILED
@@ -26,18 +26,21 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
     private const byte HostLength = 32;
 
     private readonly NetlinkSocket _socket = new();
-    private readonly byte[] _out = new byte[BatchSize * LongestMessage];
+    private readonly byte[] _out = new byte[BatchSize * MaxMessageLength];
     private readonly byte[] _in = new byte[8192];
-    private int _acknowledged;      // messages of the last batch that the kernel has obeyed and acknowledged
+    private int _acknowledged;      // messages of the last batch that succeeded and were acknowledged
 
     public int Add(ReadOnlySpan<InterfaceAddress> addresses) =>
         Send(addresses, NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace | NetlinkMessage.Acknowledge);
 
-    /// <summary>Without acknowledgements: the kernel answers refusals only.</summary>
+    /// <summary>Requests no acknowledgements, so the kernel replies only on errors.</summary>
     public int Renew(ReadOnlySpan<InterfaceAddress> addresses) =>
         Send(addresses, NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace);
 
-    /// <summary>Each message takes one address off, and another program may have left the same with another prefix length: keepalived adds /32.</summary>
+    /// <summary>
+    /// Repeats until nothing is left. Each message removes one address, and another program may have left the same one with a different
+    /// prefix length (keepalived adds /32).
+    /// </summary>
     public int Remove(ReadOnlySpan<InterfaceAddress> addresses)
     {
         int errno;
@@ -47,8 +50,10 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
         return errno;
     }
 
-    /// <summary>The kernel takes the mark of a failed detection off no address that is there (Linux 6.18), so each goes and comes again.</summary>
-    public int Settle(ReadOnlySpan<InterfaceAddress> addresses)
+    /// <summary>
+    /// Removes and re-adds each address, because the kernel does not clear a failed detection from an existing address (Linux 6.18).
+    /// </summary>
+    public int SkipDuplicateDetection(ReadOnlySpan<InterfaceAddress> addresses)
     {
         var failure = 0;
         foreach (ref readonly var address in addresses)
@@ -65,16 +70,16 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
         return failure;
     }
 
-    public int Raise(int interfaceIndex)
+    public int SetLinkUp(int interfaceIndex)
     {
         var end = NetlinkMessage.WriteLinkState(_out, interfaceIndex, up: true);
         var errno = _socket.Send(_out.AsSpan(0, end));
-        return errno == 0 ? ReadAnswers() : errno;
+        return errno == 0 ? ReadReplies() : errno;
     }
 
     public void Dispose() => _socket.Dispose();
 
-    /// <summary>A link-local address is of use only with the route of its link; a link of our own has no other address that brings it.</summary>
+    /// <summary>A link-local address needs the route of its link, and a dedicated link has no other address that provides it.</summary>
     private static uint FlagsOf(in InterfaceAddress address) =>
         !address.Address.IsV6 ? 0 : NoDetection | (address.IsOnOwnLink && address.Address.IsLinkLocal ? 0 : NoPrefixRoute);
 
@@ -90,7 +95,7 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
                 end += Write(_out.AsSpan(end), type, (ushort)(NetlinkMessage.Request | flags), address);
             var errno = _socket.Send(_out.AsSpan(0, end));
             if (errno == 0)
-                errno = ReadAnswers();
+                errno = ReadReplies();
             if (failure == 0)
                 failure = errno;
             addresses = addresses[count..];
@@ -99,17 +104,17 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
         return failure;
     }
 
-    private int Write(Span<byte> message, ushort type, ushort how, in InterfaceAddress address)
+    private int Write(Span<byte> message, ushort type, ushort messageFlags, in InterfaceAddress address)
     {
         var v6 = address.Address.IsV6;
         var isNew = type == NetlinkMessage.NewAddress;
         var prefixLength = address.PrefixLength;
 
-        // To remove an address of IPv6 takes the right one (inet6_addr_del of the kernel's net/ipv6/addrconf.c); with IPv4 it counts only if
-        // IFA_ADDRESS is given (inet_rtm_deladdr of net/ipv4/devinet.c).
+        // Removing an IPv6 address requires the correct prefix length (inet6_addr_del in net/ipv6/addrconf.c). For IPv4 it matters only if
+        // IFA_ADDRESS is given (inet_rtm_deladdr in net/ipv4/devinet.c).
         if (v6 && !isNew)
             _ = TryFind(address, out prefixLength, out _);
-        var end = Begin(message, type, how, address, v6 ? prefixLength : HostLength);
+        var end = Begin(message, type, messageFlags, address, v6 ? prefixLength : HostLength);
         if (!v6 && isNew)
             message[NetlinkMessage.HeaderSize + 3] = NetlinkMessage.HostScope;
         end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaLocal, address.Address);
@@ -128,16 +133,16 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
         return end;
     }
 
-    private static int Begin(Span<byte> message, ushort type, ushort how, in InterfaceAddress address, byte prefixLength)
+    private static int Begin(Span<byte> message, ushort type, ushort messageFlags, in InterfaceAddress address, byte prefixLength)
     {
-        var end = NetlinkMessage.Begin(message, type, how, NetlinkMessage.AddressSize);
+        var end = NetlinkMessage.Begin(message, type, messageFlags, NetlinkMessage.AddressSize);
         message[NetlinkMessage.HeaderSize] = address.Address.IsV6 ? NetlinkMessage.Inet6 : NetlinkMessage.Inet;
         message[NetlinkMessage.HeaderSize + 1] = prefixLength;
         MemoryMarshal.Write(message[(NetlinkMessage.HeaderSize + 4)..], address.InterfaceIndex);
         return end;
     }
 
-    /// <summary>Adds an address of the node's own, for good.</summary>
+    /// <summary>Adds one of the node's own addresses permanently.</summary>
     private int AddOwn(in InterfaceAddress address, byte prefixLength, uint flags)
     {
         ReadOnlySpan<uint> value = [flags];
@@ -146,20 +151,20 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
         end = NetlinkMessage.Append(_out, end, NetlinkMessage.IfaFlags, MemoryMarshal.AsBytes(value));
         NetlinkMessage.End(_out, end);
         var errno = _socket.Send(_out.AsSpan(0, end));
-        return errno == 0 ? ReadAnswers() : errno;
+        return errno == 0 ? ReadReplies() : errno;
     }
 
     /// <summary>Looks up an IPv6 address, which an interface has once at most.</summary>
     private bool TryFind(in InterfaceAddress address, out byte prefixLength, out uint flags)
     {
-        Span<byte> question = stackalloc byte[LongestMessage];
-        var end = Begin(question, NetlinkMessage.GetAddress, NetlinkMessage.Request, address, 0);
-        end = NetlinkMessage.Append(question, end, NetlinkMessage.IfaAddress, address.Address);
-        NetlinkMessage.End(question, end);
-        var length = _socket.Send(question[..end]) == 0 ? _socket.Receive(_in) : 0;
-        ReadOnlySpan<byte> answer = _in.AsSpan(0, Math.Max(0, length));
+        Span<byte> request = stackalloc byte[MaxMessageLength];
+        var end = Begin(request, NetlinkMessage.GetAddress, NetlinkMessage.Request, address, 0);
+        end = NetlinkMessage.Append(request, end, NetlinkMessage.IfaAddress, address.Address);
+        NetlinkMessage.End(request, end);
+        var length = _socket.Send(request[..end]) == 0 ? _socket.Receive(_in) : 0;
+        ReadOnlySpan<byte> reply = _in.AsSpan(0, Math.Max(0, length));
         (prefixLength, flags) = (address.PrefixLength, 0);
-        if (!NetlinkMessage.TryTake(ref answer, out var type, out var body) || type != NetlinkMessage.NewAddress)
+        if (!NetlinkMessage.TryReadNext(ref reply, out var type, out var body) || type != NetlinkMessage.NewAddress)
             return false;
         prefixLength = body[1];
         if (NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaFlags) is { Length: sizeof(uint) } value)
@@ -167,7 +172,7 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
         return true;
     }
 
-    private int ReadAnswers()
+    private int ReadReplies()
     {
         var failure = 0;
         for (var length = _socket.Receive(_in); length != 0; length = _socket.Receive(_in))
@@ -175,7 +180,7 @@ public sealed class NetlinkAddressTable : IAddressTable, IDisposable
             if (length < 0)
                 return -length;
             ReadOnlySpan<byte> datagram = _in.AsSpan(0, length);
-            while (NetlinkMessage.TryTake(ref datagram, out var type, out var body))
+            while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
                 var errno = type == NetlinkMessage.Error ? NetlinkMessage.ErrorOf(body) : 0;
                 if (errno == 0)

@@ -2,15 +2,15 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Link;
 
-/// <summary>Asks the kernel for all that it has of a kind.</summary>
+/// <summary>Runs a netlink dump request.</summary>
 internal static class NetlinkDump
 {
-    /// <summary>Sends the question that a buffer holds, and has each answer read, for which the buffer is used again.</summary>
-    /// <param name="end">Of the question, which is complete but for its length.</param>
-    /// <param name="answer">Type of the messages that answer it; others are passed over.</param>
-    /// <param name="name">Of the question, for errors.</param>
-    /// <exception cref="LinuxException">The kernel refused it.</exception>
-    public static void Read(NetlinkSocket socket, byte[] buffer, int end, ushort answer, string name, Action<ReadOnlySpan<byte>> read)
+    /// <summary>Sends the request in the buffer and passes each reply to a callback. The buffer is reused for the replies.</summary>
+    /// <param name="end">The end of the request, which is complete except for its length field.</param>
+    /// <param name="replyType">The message type of the replies. Other types are skipped.</param>
+    /// <param name="name">The request's name, for errors.</param>
+    /// <exception cref="LinuxException">The kernel rejected the request.</exception>
+    public static void Read(NetlinkSocket socket, byte[] buffer, int end, ushort replyType, string name, Action<ReadOnlySpan<byte>> read)
     {
         NetlinkMessage.End(buffer, end);
         var errno = socket.Send(buffer.AsSpan(0, end));
@@ -19,11 +19,11 @@ internal static class NetlinkDump
         for (var length = socket.Receive(buffer); length > 0; length = socket.Receive(buffer))
         {
             ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
-            while (NetlinkMessage.TryTake(ref datagram, out var type, out var body))
+            while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
-                if (type == NetlinkMessage.Error && NetlinkMessage.ErrorOf(body) is var refused and not 0)
-                    throw new LinuxException(name, refused);
-                if (type == answer)
+                if (type == NetlinkMessage.Error && NetlinkMessage.ErrorOf(body) is var error and not 0)
+                    throw new LinuxException(name, error);
+                if (type == replyType)
                     read(body);
             }
         }

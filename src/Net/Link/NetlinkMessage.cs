@@ -35,7 +35,7 @@ internal static class NetlinkMessage
     public const ushort IfaCacheInfo = 6;   // IFA_CACHEINFO
 
     public const ushort IfaFlags = 8;       // IFA_FLAGS
-    public const ushort IfaProtocol = 11;   // IFA_PROTO, Linux 5.18; older kernels pass over it
+    public const ushort IfaProtocol = 11;   // IFA_PROTO, Linux 5.18; older kernels ignore it
 
     public const uint LinkUp = 1;           // IFF_UP, linux/if.h
 
@@ -82,13 +82,13 @@ internal static class NetlinkMessage
         return Append(message, position, type, value[..address.Write(value)]);
     }
 
-    /// <summary>Writes a whole RTM_NEWLINK that puts a link up or down.</summary>
-    /// <returns>Its length.</returns>
+    /// <summary>Writes a complete RTM_NEWLINK that sets a link up or down.</summary>
+    /// <returns>The message length.</returns>
     public static int WriteLinkState(Span<byte> message, int index, bool up)
     {
         var end = Begin(message, NewLink, Request | Acknowledge, LinkSize);
         MemoryMarshal.Write(message[(HeaderSize + 4)..], index);
-        MemoryMarshal.Write(message[(HeaderSize + 8)..], up ? LinkUp : 0u);     // struct ifinfomsg: flags, and which of them count
+        MemoryMarshal.Write(message[(HeaderSize + 8)..], up ? LinkUp : 0u);     // struct ifinfomsg: flags and change mask
         MemoryMarshal.Write(message[(HeaderSize + 12)..], LinkUp);
         End(message, end);
         return end;
@@ -97,8 +97,8 @@ internal static class NetlinkMessage
     /// <summary>Sets the length of the message that ends at the position.</summary>
     public static void End(Span<byte> message, int position) => MemoryMarshal.Write(message, position);
 
-    /// <summary>Takes the first message off the datagram; false if there is none or it is broken.</summary>
-    public static bool TryTake(ref ReadOnlySpan<byte> datagram, out ushort type, out ReadOnlySpan<byte> body)
+    /// <summary>Reads the first message and advances the datagram. Returns false if there is none or it is malformed.</summary>
+    public static bool TryReadNext(ref ReadOnlySpan<byte> datagram, out ushort type, out ReadOnlySpan<byte> body)
     {
         type = 0;
         body = default;

@@ -3,11 +3,11 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// Makes and removes tables of nftables. Its own tables outlive a reload of the machine's packet filter ("flush ruleset"), and end with this object or
-/// the process. Linux before 5.12 and nftables before 0.9.9 have no owners: tables are ordinary ones there, which anybody can remove. One thread
-/// at a time, in whose network namespace it all happens.
+/// Creates and removes nftables tables. Owned tables survive a reload of the host's packet filter ("flush ruleset"), and are removed with
+/// this object or the process. Linux before 5.12 and nftables before 0.9.9 do not support ownership, so any program can remove the tables
+/// there. Not thread-safe; uses the calling thread's network namespace.
 /// </summary>
-/// <param name="owns">False: as if there were no owners.</param>
+/// <param name="owns">False to behave as if ownership were unsupported.</param>
 internal sealed class Nft(bool owns = true) : IDisposable
 {
     private const string Probe = "haactors_probe";
@@ -15,32 +15,32 @@ internal sealed class Nft(bool owns = true) : IDisposable
     private NftLibrary? _library;
     private bool _owns;
 
-    /// <summary>Whether others cannot take its tables away.</summary>
-    public bool Owns => TryOpen(out _) && _owns;
+    /// <summary>True if other programs cannot remove the tables.</summary>
+    public bool OwnsTables => TryOpen(out _) && _owns;
 
-    /// <summary>What its own tables belong to: they end when the last process has closed it. Negative: there is none.</summary>
+    /// <summary>The descriptor that owns the tables. They are removed when the last process closes it. Negative if there is none.</summary>
     public int Descriptor => TryOpen(out _) ? _library!.Descriptor : -1;
 
-    /// <summary>What stands behind "add table FAMILY NAME" for a table that is to be its own.</summary>
-    public string Flags => Owns ? " { flags owner; }" : "";
+    /// <summary>The text to append to "add table FAMILY NAME" for an owned table.</summary>
+    public string Flags => OwnsTables ? " { flags owner; }" : "";
 
-    /// <summary>Runs a script, which is one transaction of the kernel's; it may take some milliseconds.</summary>
-    /// <param name="output">What nft would print, errors included.</param>
-    /// <returns>Whether the kernel took all of it.</returns>
+    /// <summary>Runs a script as one kernel transaction. May take a few milliseconds.</summary>
+    /// <param name="output">The output of nft, including errors.</param>
+    /// <returns>True if the transaction succeeded.</returns>
     public bool TryRun(string script, out string output) => TryOpen(out output) && _library!.TryRun(script, out output);
 
     /// <summary>Whether there is such a table.</summary>
-    public bool Has(string family, string table) =>
+    public bool HasTable(string family, string table) =>
         TryRun($"list tables {family}", out var listing) && listing.Split('\n').Contains($"table {family} {table}");
 
-    /// <summary>The first line of what nft would print, for a sentence.</summary>
-    public static string Line(string output) => output.Trim().Split('\n')[0];
+    /// <summary>The first line of nft's output, for use in a message.</summary>
+    public static string FirstLine(string output) => output.Trim().Split('\n')[0];
 
     public void Dispose() => _library?.Dispose();
 
-    private bool TryOpen(out string refusal)
+    private bool TryOpen(out string error)
     {
-        refusal = "nftables is not installed";
+        error = "nftables is not installed";
         if (_library is not null || !NftLibrary.IsInstalled)
             return _library is not null;
         try
@@ -51,7 +51,7 @@ internal sealed class Nft(bool owns = true) : IDisposable
         }
         catch (LinuxException e)
         {
-            refusal = e.Message;
+            error = e.Message;
             return false;
         }
     }

@@ -6,19 +6,22 @@ using SharpPcap.LibPcap;
 
 namespace HaActors.Net.Link;
 
-/// <summary><see cref="ILinkPort"/> through libpcap: every advert, ARP frame and neighbour
-/// advertisement that comes in on one interface, each as it arrives.</summary>
+/// <summary>
+/// Implements <see cref="ILinkPort"/> with libpcap. Delivers every incoming advert, ARP frame and neighbour advertisement on one interface
+/// as it arrives.
+/// </summary>
 public sealed class PcapLinkPort : ILinkPort
 {
-    /// <summary>Longest frame taken: Ethernet's usual 1500 bytes and the header.</summary>
-    public const int LongestFrame = 1514;
+    /// <summary>The usual Ethernet MTU of 1500 bytes plus the header.</summary>
+    public const int MaxFrameLength = 1514;
 
-    // Our own frames would be captured too. Not by "inbound": libpcap runs the first frame after a change of filter through its
-    // own interpreter, which does not know directions, and the frame is lost (libpcap 1.10.3, pcap_setfilter_linux).
-    // Byte 40 of IPv6 is the type of ICMPv6: 136 is the neighbour advertisement (RFC 4861 section 4.4).
+    // Excludes our own frames by source address. "inbound" does not work: libpcap runs the first frame after a filter change through its
+    // own interpreter, which has no direction information, and loses it (libpcap 1.10.3, pcap_setfilter_linux). Byte 40 of IPv6 is the
+    // ICMPv6 type; 136 is a neighbour advertisement (RFC 4861 section 4.4).
     private const string Filter = "(ip proto 112 or ip6 proto 112 or arp or (icmp6 and ip6[40] = 136)) and not ether src ";
 
-    private const int LengthInHeader = 16;      // struct pcap_pkthdr, pcap/pcap.h: behind the time, which has 16 bytes on 64-bit systems
+    // struct pcap_pkthdr, pcap/pcap.h: after the timestamp, which has 16 bytes on 64-bit systems
+    private const int LengthInHeader = 16;
 
     private readonly LibPcapLiveDevice _device;
     private readonly LateClose _late;
@@ -27,9 +30,9 @@ public sealed class PcapLinkPort : ILinkPort
     private readonly Socket? _membershipV6;
     private readonly RawSocket _raw;
     private readonly RawSocket? _rawV6;
-    private readonly byte[] _untagged = new byte[LongestFrame];
+    private readonly byte[] _untagged = new byte[MaxFrameLength];
     private readonly EventFd _stop;
-    private readonly Lock _closing = new();     // libpcap must not be asked about what it has closed
+    private readonly Lock _closing = new();     // prevents libpcap calls on a closed handle
     private volatile bool _isClosed;
     private Thread? _capture;
 
@@ -43,11 +46,11 @@ public sealed class PcapLinkPort : ILinkPort
             _device.Open(new DeviceConfiguration
             {
                 Immediate = true,
-                Snaplen = LongestFrame,
+                Snaplen = MaxFrameLength,
                 Mode = DeviceModes.None,
             });
             _device.NonBlockingMode = true;
-            PacketSocket.IgnoreWhatLeaves(PcapCalls.Descriptor(_device.Handle));
+            PacketSocket.IgnoreOutgoingFrames(PcapCalls.Descriptor(_device.Handle));
             _late = new LateClose(PcapCalls.Descriptor(_device.Handle));
             _device.Filter = Filter + link.Mac;
             _stop = new EventFd();
@@ -118,7 +121,7 @@ public sealed class PcapLinkPort : ILinkPort
     }
 
     /// <summary>
-    /// The capturing thread. SharpPcap's own loop runs on a thread of the pool, which must not be made a real-time one, and allocates for every frame.
+    /// The capture thread. SharpPcap's own loop allocates for every frame and runs on a pool thread, which must not get real-time priority.
     /// </summary>
     private void Capture(FrameHandler received, Action stopped)
     {
@@ -129,7 +132,7 @@ public sealed class PcapLinkPort : ILinkPort
             arrivals.Wait(-1);
             int status;
             while ((status = _isClosed ? 0 : _device.GetNextPacketPointers(ref header, ref data)) > 0)
-                Take(header, data, received);
+                Deliver(header, data, received);
             if (status < 0)
             {
                 stopped();
@@ -139,14 +142,14 @@ public sealed class PcapLinkPort : ILinkPort
     }
 
     /// <summary>The filter sees frames without their VLAN tags, which libpcap then puts back.</summary>
-    private unsafe void Take(nint header, nint data, FrameHandler received)
+    private unsafe void Deliver(nint header, nint data, FrameHandler received)
     {
         var frame = new ReadOnlySpan<byte>((void*)data, *(int*)(header + LengthInHeader));
         if (VlanTag.TryRemove(ref frame, _untagged))
             received(frame);
     }
 
-    /// <summary>Membership of the group makes the hardware and snooping switches let the frames through without promiscuous mode.</summary>
+    /// <summary>Joins the group, so that NICs and snooping switches pass its frames without promiscuous mode.</summary>
     private static Socket Join(AddressFamily family, SocketOptionLevel level, object group)
     {
         var socket = new Socket(family, SocketType.Dgram, ProtocolType.Udp);
@@ -162,7 +165,7 @@ public sealed class PcapLinkPort : ILinkPort
         }
     }
 
-    /// <returns>Null where the system has no IPv6; such an interface has no link-local address either, and sends no adverts over it.</returns>
+    /// <returns>Null if the system has no IPv6. The interface then has no link-local address and sends no IPv6 adverts.</returns>
     private static Socket? JoinV6(int interfaceIndex)
     {
         try

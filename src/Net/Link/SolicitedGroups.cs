@@ -5,17 +5,17 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// Keeps a link in the solicited-node groups (RFC 4291 section 2.7.1) of IPv6 addresses that come and go on it. Without it the kernel tells the
-/// segment of each group that it leaves with an address, and on a link with a virtual MAC switches would learn from that frame that the virtual
-/// router is here, when it has just moved.
+/// Keeps a link in the solicited-node groups (RFC 4291 section 2.7.1) of IPv6 addresses that are added and removed. Otherwise the kernel
+/// announces that it leaves the group when an address is removed. On a link with a virtual MAC, that frame would point switches at this
+/// node just after the virtual router has moved.
 /// </summary>
 internal sealed class SolicitedGroups : IDisposable
 {
     private readonly Socket _member = new(AddressFamily.InterNetworkV6, SocketType.Dgram, ProtocolType.Udp);
 
-    /// <param name="link">The kernel's number of the link, in the network namespace of the calling thread.</param>
-    /// <param name="addresses">Those of IPv4 count for nothing.</param>
-    /// <exception cref="SocketException">The link is gone, or knows no IPv6.</exception>
+    /// <param name="link">The interface index, in the network namespace of the calling thread.</param>
+    /// <param name="addresses">IPv4 addresses are ignored.</param>
+    /// <exception cref="SocketException">The link is gone or does not support IPv6.</exception>
     public SolicitedGroups(int link, IEnumerable<IpPrefix> addresses)
     {
         try

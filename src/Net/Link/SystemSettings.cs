@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace HaActors.Net.Link;
 
-/// <summary>Numbers below /proc/sys; those below net are of the network namespace of the calling thread.</summary>
+/// <summary>Reads and writes numeric sysctls below /proc/sys. Those below net belong to the calling thread's network namespace.</summary>
 internal static class SystemSettings
 {
-    /// <exception cref="IOException">There is no such setting, or it is no number.</exception>
+    /// <exception cref="IOException">The setting does not exist or is not a number.</exception>
     public static int Read(string path)
     {
         var text = File.ReadAllText("/proc/sys/" + path).Trim();
@@ -14,8 +14,8 @@ internal static class SystemSettings
             : throw new IOException($"/proc/sys/{path} is no number: {text}");
     }
 
-    /// <exception cref="IOException">There is no such setting, or the kernel refuses the value.</exception>
-    /// <exception cref="UnauthorizedAccessException">It may not be changed.</exception>
+    /// <exception cref="IOException">The setting does not exist, or the kernel rejects the value.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission was denied.</exception>
     public static void Write(string path, int value) => File.WriteAllText("/proc/sys/" + path, value.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>

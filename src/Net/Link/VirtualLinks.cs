@@ -7,116 +7,117 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// The macvlans that carry virtual MACs, each with the kernel settings that keep it and its parent from speaking for each other. A link is
-/// known as ours by its alias, which also keeps the parent's former settings for a later run; others' are never touched. Links are made
-/// down. One thread, in the namespace of the interfaces; each call may block for some 10 ms.
+/// Manages the macvlan links that carry virtual MACs, and the sysctls that stop a link and its parent from replying for each other. An
+/// alias marks a link as ours and records the parent's original settings for a later run. Other links are never touched. Links are created
+/// in the down state. Use from one thread in the namespace of the interfaces; each call may block for about 10 ms.
 /// </summary>
-internal sealed class VirtualLinks(ArpSettings arp, KernelStates states)
+internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
 {
-    /// <summary>Start of the alias of every link of ours.</summary>
+    /// <summary>The alias prefix of every link that this program creates.</summary>
     public const string Alias = "haactors";
 
     private static readonly (string, int)[] V4Settings = [("arp_ignore", 1), ("arp_announce", 2), ("rp_filter", 2)];
     private static readonly (string, int)[] V6Settings = [("addr_gen_mode", 1), ("accept_ra", 0), ("autoconf", 0), ("mldv2_unsolicited_report_interval", 10)];
 
-    private readonly Dictionary<string, Made> _made = [];
+    private readonly Dictionary<string, CreatedLink> _created = [];
 
-    /// <summary>Names of the links in this namespace that a run of this program has made.</summary>
+    /// <summary>Names of the links in this namespace that any run of this program has created.</summary>
     public static IEnumerable<string> Names() => Macvlan.All().Where(IsOurs).Select(link => link.Name);
 
-    /// <summary>Removes what a former run has left, and puts the parents' settings back.</summary>
-    public void Sweep()
+    /// <summary>Removes links left by a previous run, and restores the settings of their parents.</summary>
+    public void RemoveLeftovers()
     {
         foreach (var link in Macvlan.All().Where(IsOurs))
         {
             if (link.Alias.Split(' ') is [_, var parent, .. var settings])
-                arp.PutBack(parent, settings.Select(Setting));
+                arp.RestoreLeftovers(parent, settings.Select(ParseSetting));
             _ = Macvlan.Delete(link.Index);
         }
     }
 
-    /// <summary>The link of a VIP with a virtual MAC, made unless it is there.</summary>
-    /// <param name="index">The kernel's number of it.</param>
-    /// <param name="refusal">Why there is none, for the operator; empty: its parent does not exist.</param>
-    public bool TryMake(VipSettings vip, out int index, [NotNullWhen(false)] out string? refusal)
+    /// <summary>Creates the link of a VIP with a virtual MAC, unless it exists.</summary>
+    /// <param name="index">The interface index.</param>
+    /// <param name="error">An error message for the operator; empty if the parent does not exist.</param>
+    public bool TryCreate(VipSettings vip, out int index, [NotNullWhen(false)] out string? error)
     {
         var name = vip.VirtualMac!.Link;
-        var known = _made.GetValueOrDefault(name);
+        var known = _created.GetValueOrDefault(name);
         var found = Macvlan.Find(name);
         index = found?.Index ?? 0;
-        refusal = null;
+        error = null;
         if (known is not null && index == known.Index)
             return true;
-        Forget(name);
+        ReleaseResources(name);
         if (found is { } other && IsOurs(other))
             _ = Macvlan.Delete(other.Index);
         else if (found is not null)
-            refusal = $"a link of the name {name} is there, and was not made by HaActors";
+            error = $"a link of the name {name} is there, and was not made by HaActors";
         try
         {
-            if (refusal is null && InterfaceInfo.Find(vip.Interface) is null)
-                refusal = "";
-            refusal ??= Make(vip, name, out index);
+            if (error is null && InterfaceInfo.Find(vip.Interface) is null)
+                error = "";
+            error ??= Create(vip, name, out index);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or LinuxException or SocketException)
         {
-            refusal = e.Message;
-            Drop(name);
+            error = e.Message;
+            Delete(name);
         }
 
-        return refusal is null;
+        return error is null;
     }
 
-    /// <summary>What a crash guard is to undo, in its words; the addresses on the link not included.</summary>
-    public IEnumerable<string> GuardItems(string name) => _made.TryGetValue(name, out var made)
-        ? [string.Create(CultureInfo.InvariantCulture, $"link:{made.Index}"), .. made.Arp?.GuardItems ?? []]
+    /// <summary>The crash guard's cleanup items for a link, without its addresses.</summary>
+    public IEnumerable<string> GuardItems(string name) => _created.TryGetValue(name, out var created)
+        ? [string.Create(CultureInfo.InvariantCulture, $"link:{created.Index}"), .. created.Arp?.GuardItems ?? []]
         : [];
 
     /// <summary>
-    /// Puts a link down, so that it takes none of the frames that a switch floods to a Backup; protodown lets them in. One that has gone is no failure.
+    /// Sets a link down, so that a Backup does not receive frames that a switch floods (protodown would let them in). A missing link is not
+    /// an error.
     /// </summary>
-    public void Lower(string name)
+    public void SetDown(string name)
     {
-        if (_made.TryGetValue(name, out var made))
-            _ = Macvlan.Lower(made.Index);
+        if (_created.TryGetValue(name, out var created))
+            _ = Macvlan.SetDown(created.Index);
     }
 
     /// <summary>Removes a link, if it is there.</summary>
-    public void Drop(string name)
+    public void Delete(string name)
     {
-        if (_made.TryGetValue(name, out var made))
-            _ = Macvlan.Delete(made.Index);
-        Forget(name);
+        if (_created.TryGetValue(name, out var created))
+            _ = Macvlan.Delete(created.Index);
+        ReleaseResources(name);
     }
 
-    private string? Make(VipSettings vip, string name, out int index)
+    private string? Create(VipSettings vip, string name, out int index)
     {
         index = 0;
         var parent = InterfaceInfo.Find(vip.Interface)!;
         var carriesV4 = vip.Addresses.Any(address => !IsV6(address));
-        var former = carriesV4 ? arp.Look(vip.Interface) : [];
+        var original = carriesV4 ? arp.ReadOriginal(vip.Interface) : [];
         var errno = Macvlan.Create(name, parent.Index, vip.RouterMac);
         if (errno != 0)
             return new LinuxException($"{Macvlan.Kind} {name} on {vip.Interface}", errno).Message;
         index = Macvlan.Find(name)?.Index ?? throw new IOException($"{name} has gone again");
-        _made[name] = new Made(index, null, null);
-        _ = Macvlan.SetAlias(index, string.Join(' ', [Alias, vip.Interface, .. former.Select(one => $"{one.Name}={one.Value}")]));
-        Set(name, vip);
-        states.Keep(StateOf(name));
-        var made = _made[name] = new Made(index, carriesV4 ? arp.Take(vip.Interface) : null, null);
-        states.Keep(arp.StateOf(vip.Interface));
+        _created[name] = new CreatedLink(index, null, null);
+        _ = Macvlan.SetAlias(index, string.Join(' ', [Alias, vip.Interface, .. original.Select(one => $"{one.Name}={one.Value}")]));
+        Configure(name, vip);
+        states.Add(StateOf(name));
+        var created = _created[name] = new CreatedLink(index, carriesV4 ? arp.Acquire(vip.Interface) : null, null);
+        states.Add(arp.StateOf(vip.Interface));
         if (vip.Addresses.Any(IsV6))
-            _made[name] = made with { Groups = new SolicitedGroups(index, vip.Addresses) };
+            _created[name] = created with { Groups = new SolicitedGroups(index, vip.Addresses) };
         return null;
     }
 
     /// <summary>
-    /// It answers for its own addresses only and announces none but those; takes packets from hosts that are routed by its parent
-    /// (rp_filter 2 also where all interfaces are strict, as the higher value counts); forwards as its parent does; and has no IPv6 addresses
-    /// but those that it is given, as one made of the virtual MAC would be on every node. What it tells of its multicast groups it says at once when
-    /// it comes up and does not repeat later, when the virtual MAC may have moved.
+    /// Configures the link to reply for and announce only its own addresses, and to forward like its parent. It accepts packets from hosts
+    /// routed through the parent (rp_filter 2 overrides a global strict setting, because the higher value applies). It generates no IPv6
+    /// addresses, because one derived from the virtual MAC would be the same on every node. It reports its multicast groups immediately
+    /// after coming up and not later, when the virtual MAC may have moved.
     /// </summary>
-    private static void Set(string name, VipSettings vip)
+    private static void Configure(string name, VipSettings vip)
     {
         foreach (var (path, value) in SettingsOf(name))
             SystemSettings.Write(path, value);
@@ -137,7 +138,7 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStates states)
             yield return ($"net/ipv6/conf/{name}/{setting}", value);
     }
 
-    /// <summary>What no other program may change on a link; one that has gone is made anew by others (<see cref="KernelState"/>).</summary>
+    /// <summary>The link settings to monitor for drift. A deleted link is recreated elsewhere (<see cref="KernelState"/>).</summary>
     private static KernelState StateOf(string name)
     {
         // The kernel rounds intervals to jiffies, so compare with what it stored: 10 ms reads back as 12 with HZ = 250.
@@ -155,23 +156,23 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStates states)
 
     private static string Describe(string name) => $"settings of {name} below /proc/sys/net";
 
-    private void Forget(string name)
+    private void ReleaseResources(string name)
     {
-        states.Forget(Describe(name));
-        if (!_made.Remove(name, out var made))
+        states.Remove(Describe(name));
+        if (!_created.Remove(name, out var created))
             return;
-        made.Arp?.Dispose();
-        made.Groups?.Dispose();
+        created.Arp?.Dispose();
+        created.Groups?.Dispose();
     }
 
-    /// <summary>Whether this program has made a link.</summary>
+    /// <summary>Whether this program created the link.</summary>
     public static bool IsOurs(LinkDescription link) =>
         link.Kind == Macvlan.Kind && (link.Alias == Alias || link.Alias.StartsWith(Alias + ' ', StringComparison.Ordinal));
 
     private static bool IsV6(IpPrefix address) => address.Address.AddressFamily == AddressFamily.InterNetworkV6;
 
-    private static (string Name, int Value) Setting(string word) =>
-        word.Split('=') is [var name, var text] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? (name, value) : ("", 0);
+    private static (string Name, int Value) ParseSetting(string token) =>
+        token.Split('=') is [var name, var text] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? (name, value) : ("", 0);
 
-    private sealed record Made(int Index, ArpSettings.Lease? Arp, SolicitedGroups? Groups);
+    private sealed record CreatedLink(int Index, ArpSettings.Lease? Arp, SolicitedGroups? Groups);
 }

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Link;
 
-/// <summary>The links of virtual MACs as others see them.</summary>
+/// <summary>Public access to the virtual MAC links.</summary>
 public static class VirtualMacLinks
 {
-    /// <summary>Names of those in the calling thread's network namespace that a run of this program has made.</summary>
+    /// <summary>Names of the links in the calling thread's network namespace that any run of this program has created.</summary>
     public static ImmutableHashSet<string> Names() => [.. VirtualLinks.Names()];
 }

@@ -1,22 +1,25 @@
 namespace HaActors.Net.Model;
 
-/// <summary>What an operator, or a server's agent, wants of a server or a frontend, apart from its health (HAProxy's admin state). In the order of who gives way: the later counts.</summary>
+/// <summary>
+/// The administrative state of a server or frontend, set by an operator or a server's agent, independently of health (HAProxy's admin
+/// state). Later values take precedence.
+/// </summary>
 public enum AdminState
 {
     Ready,
 
-    /// <summary>No new sessions; open ones go on. A server still takes those that are bound to it.</summary>
+    /// <summary>No new sessions; open ones continue. A server still accepts sessions that are bound to it by persistence.</summary>
     Drain,
 
-    /// <summary>No sessions at all: open ones go on, nothing else. Servers only.</summary>
+    /// <summary>No new sessions at all; open ones continue. Servers only.</summary>
     Maint,
 }
 
-/// <summary>The words for it, on the command line, in tables and between nodes.</summary>
+/// <summary>The text form of an admin state, used on the command line, in tables and between nodes.</summary>
 public static class AdminStates
 {
     /// <summary>ready, drain or maint.</summary>
-    public static string Word(this AdminState state) => state switch
+    public static string ToKeyword(this AdminState state) => state switch
     {
         AdminState.Ready => "ready",
         AdminState.Drain => "drain",
@@ -24,8 +27,8 @@ public static class AdminStates
         _ => throw new ArgumentOutOfRangeException(nameof(state), state, "no such admin state"),
     };
 
-    /// <summary>The state that a word stands for; null: none.</summary>
-    public static AdminState? Of(string? word) => word switch
+    /// <summary>Parses a keyword; null if it is unknown.</summary>
+    public static AdminState? Parse(string? keyword) => keyword switch
     {
         "ready" => AdminState.Ready,
         "drain" => AdminState.Drain,

@@ -6,10 +6,10 @@ public sealed record BalanceSettings
     /// <summary>All usable backups serve together, not only the first (HAProxy <c>option allbackups</c>).</summary>
     public bool AllBackups { get; init; }
 
-    /// <summary>With <see cref="BackendSettings.PreferLocal"/>: servers of other nodes help out while the local ones are full.</summary>
+    /// <summary>With <see cref="BackendSettings.PreferLocal"/>: servers of other nodes are used while the local ones are full.</summary>
     public bool Spill { get; init; }
 
-    /// <summary>Servers that <see cref="BalanceAlgorithm.Random"/> draws, 1-64.</summary>
+    /// <summary>The number of servers that <see cref="BalanceAlgorithm.Random"/> draws, 1-64.</summary>
     public int RandomDraws { get; init; } = 2;
 
     /// <summary>Percent of the average load that a hashed server may have, 101-65535 (HAProxy <c>hash-balance-factor</c>); 0: no bound.</summary>
@@ -20,26 +20,31 @@ public sealed record BalanceSettings
 
     public Redispatch Redispatch { get; init; }
 
-    /// <summary>Servers see the client's own address (HAProxy <c>source 0.0.0.0 usesrc clientip</c>); they must route their answers through this node.</summary>
+    /// <summary>
+    /// Servers see the client's own address (HAProxy <c>source 0.0.0.0 usesrc clientip</c>). They must route their responses through this
+    /// node.
+    /// </summary>
     public bool SourceClient { get; init; }
 
-    /// <summary>Silent connections to servers are looked after by the kernel (HAProxy <c>option srvtcpka</c>).</summary>
-    public bool KeepsAlive { get; init; }
+    /// <summary>Enables TCP keep-alive on server connections (HAProxy <c>option srvtcpka</c>).</summary>
+    public bool TcpKeepAlive { get; init; }
 
-    /// <summary>A client that finishes sending before it has a server is taken to have left (HAProxy <c>option abortonclose</c>).</summary>
+    /// <summary>
+    /// A client that finishes sending before it has a server is treated as disconnected (HAProxy <c>option abortonclose</c>).
+    /// </summary>
     public bool AbortOnClose { get; init; }
 
-    /// <summary>Sessions go to the server that their key was with before; null: by the algorithm alone.</summary>
+    /// <summary>Sends a session to the server that its key last used; null to use only the algorithm.</summary>
     public StickSettings? Stick { get; init; }
 
-    /// <summary>Longest wait for a place at a full server, 10 ms-24 h (HAProxy <c>timeout queue</c>).</summary>
+    /// <summary>The maximum wait for a slot on a full server, 10 ms-24 h (HAProxy <c>timeout queue</c>).</summary>
     public TimeSpan QueueTimeout { get; init; } = TimeSpan.FromSeconds(5);
 }
 
 /// <summary>Which retries of a connection attempt go to another server (HAProxy <c>option redispatch</c>).</summary>
 public enum Redispatch
 {
-    /// <summary>Each: HAProxy's <c>option redispatch 1</c>.</summary>
+    /// <summary>Every retry: HAProxy's <c>option redispatch 1</c>.</summary>
     Each,
 
     /// <summary>The last one: HAProxy's <c>option redispatch</c>.</summary>
@@ -60,9 +65,9 @@ public enum ProxyHeader
     /// <summary>Version 2: binary.</summary>
     Version2,
 
-    /// <summary>Version 2 with what the client's TLS is.</summary>
+    /// <summary>Version 2 with details of the client's TLS connection.</summary>
     Version2Tls,
 
-    /// <summary>And with the name in the client's certificate.</summary>
+    /// <summary>Version 2 with TLS details and the common name of the client's certificate.</summary>
     Version2TlsName,
 }

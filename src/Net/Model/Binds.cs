@@ -2,11 +2,11 @@ using System.Net;
 
 namespace HaActors.Net.Model;
 
-/// <summary>What endpoints to listen on have to do with each other.</summary>
+/// <summary>Helpers for listen endpoints.</summary>
 public static class Binds
 {
     /// <summary>
-    /// Whether connections to one of them can be connections to the other: the same port, on the same address or on all of its family.
+    /// Whether two endpoints can match the same connection: the same port, and the same address or the wildcard of its family.
     /// </summary>
     public static bool Overlaps(this IPEndPoint one, IPEndPoint other) =>
         one.Port == other.Port && one.AddressFamily == other.AddressFamily

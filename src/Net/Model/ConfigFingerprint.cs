@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace HaActors.Net.Model;
 
 /// <summary>Digests of the part of the configuration that must be equal on all nodes. It contains no values.</summary>
-/// <param name="Hash">Of all keys and their digests.</param>
+/// <param name="Hash">The hash of all keys and their digests.</param>
 /// <param name="Keys">In ordinal order of their paths.</param>
 public sealed record ConfigFingerprint(string Hash, ImmutableArray<KeyDigest> Keys);
 

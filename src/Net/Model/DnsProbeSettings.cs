@@ -3,11 +3,11 @@ using System.Collections.Immutable;
 namespace HaActors.Net.Model;
 
 /// <summary>One query to a DNS server (<c>type = dns</c>; seesaw's DNS check).</summary>
-/// <param name="Query">Name that is asked for, without the dot at its end; empty: the root.</param>
-/// <param name="Type">Record type that is asked for.</param>
+/// <param name="Query">The name to query, without a trailing dot; empty for the root.</param>
+/// <param name="Type">The record type to query.</param>
 /// <param name="Rcodes">Response codes that count as success, not empty.</param>
-/// <param name="Answer">Data of a record that must be in the answer: an address, a name or a text; empty: any answer will do.</param>
-/// <param name="OverTcp">False: UDP, with TCP only for an answer that is cut off.</param>
+/// <param name="Answer">Record data that must be in the answer: an address, a name or a text. Empty accepts any answer.</param>
+/// <param name="OverTcp">False to use UDP, with TCP only after a truncated reply.</param>
 public sealed record DnsProbeSettings(string Query, DnsType Type, ImmutableArray<DnsRcode> Rcodes, string Answer, bool OverTcp) : ProbeSettings;
 
 /// <summary>The record types that a check may ask for; the numbers are those on the wire (IANA "DNS Parameters").</summary>
@@ -37,7 +37,7 @@ public enum DnsType
     /// <summary>IPv6 address.</summary>
     AAAA = 28,
 
-    /// <summary>Place of a service.</summary>
+    /// <summary>Location of a service.</summary>
     SRV = 33,
 }
 
@@ -56,9 +56,9 @@ public enum DnsRcode
     /// <summary>There is no such name.</summary>
     NxDomain = 3,
 
-    /// <summary>The server does not know this kind of query.</summary>
+    /// <summary>The server does not support this kind of query.</summary>
     NotImp = 4,
 
-    /// <summary>The server does not want to answer.</summary>
+    /// <summary>The server refuses the query.</summary>
     Refused = 5,
 }

@@ -6,10 +6,10 @@ namespace HaActors.Net.Model;
 /// <param name="When">Null: always.</param>
 public sealed record HttpRule(HttpCondition? When, HttpAction Action);
 
-/// <summary>Something that holds of a message or not.</summary>
+/// <summary>A condition on a message.</summary>
 public abstract record HttpCondition
 {
-    /// <summary>The conditions without parts that it is made of.</summary>
+    /// <summary>The leaf conditions of this expression.</summary>
     public IEnumerable<HttpCondition> Leaves => this switch
     {
         All all => all.Parts.SelectMany(part => part.Leaves),
@@ -18,47 +18,54 @@ public abstract record HttpCondition
         _ => [this],
     };
 
-    /// <summary>Each part holds.</summary>
+    /// <summary>All parts are true.</summary>
     public sealed record All(ImmutableArray<HttpCondition> Parts) : HttpCondition;
 
-    /// <summary>One part or more holds.</summary>
+    /// <summary>At least one part is true.</summary>
     public sealed record Any(ImmutableArray<HttpCondition> Parts) : HttpCondition;
 
-    /// <summary>The part does not hold.</summary>
+    /// <summary>The part is false.</summary>
     public sealed record Not(HttpCondition Part) : HttpCondition;
 
-    /// <summary>A text of the message is, or contains, one of several.</summary>
-    /// <param name="Name">Of the header, if that is the subject; any field of that name counts.</param>
-    /// <param name="Values">Empty with <see cref="HttpMatch.Present"/>. Of <see cref="HttpMatch.Regex"/> in .NET's language without look-around
-    /// and back references, which would take more than linear time.</param>
+    /// <summary>A part of the message matches one of several values.</summary>
+    /// <param name="Name">The header name, if the subject is a header. Any field with that name may match.</param>
+    /// <param name="Values">
+    /// Empty with <see cref="HttpMatch.Present"/>. With <see cref="HttpMatch.Regex"/>, .NET syntax without lookaround or backreferences,
+    /// which would need more than linear time.
+    /// </param>
     public sealed record Text(HttpSubject Subject, string Name, HttpMatch Match, ImmutableArray<string> Values, bool IgnoreCase) : HttpCondition;
 
     /// <summary>The client's address is in one of the networks.</summary>
     public sealed record Source(ImmutableArray<System.Net.IPNetwork> Networks) : HttpCondition;
 
-    /// <summary>Fewer servers of a backend than that take new sessions (HAProxy <c>nbsrv(BACKEND) lt N</c>).</summary>
+    /// <summary>Fewer than this many servers of a backend accept new sessions (HAProxy <c>nbsrv(BACKEND) lt N</c>).</summary>
     public sealed record ServersBelow(string Backend, int Count) : HttpCondition;
 
-    /// <summary>This node is drained or stops (HAProxy <c>stopping</c>).</summary>
+    /// <summary>This node is draining or stopping (HAProxy <c>stopping</c>).</summary>
     public sealed record Stopping : HttpCondition;
 
-    /// <summary>The client speaks TLS with the frontend (HAProxy <c>ssl_fc</c>).</summary>
+    /// <summary>The client connection uses TLS (HAProxy <c>ssl_fc</c>).</summary>
     public sealed record Tls : HttpCondition;
 
     /// <summary>The port that the client connected to is in the range (HAProxy <c>dst_port</c>).</summary>
     public sealed record Port(int First, int Last) : HttpCondition;
 
-    /// <summary>The client has made more requests than that within the period, as <see cref="HttpAction.Track"/> counts (HAProxy <c>src_http_req_rate</c>).</summary>
+    /// <summary>
+    /// The client has made more than this many requests within the period, as counted by <see cref="HttpAction.Track"/> (HAProxy
+    /// <c>src_http_req_rate</c>).
+    /// </summary>
     public sealed record Rate(string Table, TimeSpan Period, int Above) : HttpCondition;
 
-    /// <summary>The client has more connections open than that, of those that <see cref="HttpAction.Track"/> counts (HAProxy <c>src_conn_cur</c>).</summary>
+    /// <summary>
+    /// The client has more than this many open connections, as counted by <see cref="HttpAction.Track"/> (HAProxy <c>src_conn_cur</c>).
+    /// </summary>
     public sealed record Connections(string Table, int Above) : HttpCondition;
 
-    /// <summary>The answer's status is in the range; of response rules only.</summary>
+    /// <summary>The response status is in the range. Response rules only.</summary>
     public sealed record Status(int First, int Last) : HttpCondition;
 }
 
-/// <summary>Which text of a message a condition looks at.</summary>
+/// <summary>The part of a message that a condition tests.</summary>
 public enum HttpSubject
 {
     /// <summary>Without the query.</summary>
@@ -69,16 +76,18 @@ public enum HttpSubject
 
     Method,
 
-    /// <summary>Each header of a name, and each value between its commas (HAProxy <c>hdr</c>, which has the values alone).</summary>
+    /// <summary>
+    /// Each header with a given name, and each of its comma-separated values (HAProxy <c>hdr</c>, which tests only the values).
+    /// </summary>
     Header,
 
-    /// <summary>Each header of a name with its commas (HAProxy <c>fhdr</c>).</summary>
+    /// <summary>Each header with a given name, not split at commas (HAProxy <c>fhdr</c>).</summary>
     FullHeader,
 
-    /// <summary>What <see cref="HttpAction.SetVariable"/> noted.</summary>
+    /// <summary>A value stored by <see cref="HttpAction.SetVariable"/>.</summary>
     Variable,
 
-    /// <summary>The name in a TLS ClientHello; of rules for connections in mode tcp only.</summary>
+    /// <summary>The server name in a TLS ClientHello. Connection rules in mode tcp only.</summary>
     ServerName,
 }
 
@@ -91,65 +100,69 @@ public enum HttpMatch
     Contains,
     Regex,
 
-    /// <summary>There is such a field.</summary>
+    /// <summary>The field exists.</summary>
     Present,
 }
 
-/// <summary>What a rule does. Texts may contain places such as <c>%[src]</c> (<see cref="Proxy.Http.Rules.TextFormat"/>), and <c>%%</c> for a percent
-/// sign.</summary>
+/// <summary>
+/// The action of a rule. Strings may contain placeholders such as <c>%[src]</c> (<see cref="Proxy.Http.Rules.TextFormat"/>), and <c>%%</c>
+/// for a percent sign.
+/// </summary>
 public abstract record HttpAction
 {
-    /// <summary>Another backend carries the request; the first such rule decides.</summary>
+    /// <summary>Selects the backend. The first matching rule of this kind wins.</summary>
     public sealed record UseBackend(string Backend) : HttpAction;
 
-    /// <summary>No rule behind it counts but those that choose a backend.</summary>
+    /// <summary>Skips all later rules except those that select a backend.</summary>
     public sealed record Allow : HttpAction;
 
-    /// <summary>Breaks the connection without a word; of rules for connections only.</summary>
+    /// <summary>Aborts the connection without a response. Connection rules only.</summary>
     public sealed record Reject : HttpAction;
 
-    /// <summary>Notes a text for conditions and texts of later rules, those for the answer among them (HAProxy <c>set-var</c>).</summary>
+    /// <summary>Stores a string for later rules, including response rules (HAProxy <c>set-var</c>).</summary>
     public sealed record SetVariable(string Name, string Value) : HttpAction;
 
-    /// <summary>Counts the request, or the connection, for its client's address in a table, for that long (HAProxy <c>track-sc0 src</c>).</summary>
+    /// <summary>
+    /// Counts the request or connection for the client's address in a table, over the given period (HAProxy <c>track-sc0 src</c>).
+    /// </summary>
     /// <param name="Period">1 s-1 h.</param>
     public sealed record Track(string Table, TimeSpan Period) : HttpAction;
 
-    /// <summary>Answers with an error page.</summary>
+    /// <summary>Responds with an error page.</summary>
     public sealed record Deny(int Status) : HttpAction;
 
-    /// <summary>Answers with a text.</summary>
+    /// <summary>Responds with the given body.</summary>
     public sealed record Return(int Status, string ContentType, string Body) : HttpAction
     {
-        /// <summary>More header lines, with their ends.</summary>
+        /// <summary>Additional header lines, including their line endings.</summary>
         public string Fields { get; init; } = "";
     }
 
-    /// <summary>Sends the client elsewhere.</summary>
+    /// <summary>Responds with a redirect.</summary>
     /// <param name="Code">301, 302, 303, 307 or 308.</param>
     public sealed record Redirect(int Code, string Location) : HttpAction;
 
-    /// <summary>Puts a header in place of all of that name.</summary>
+    /// <summary>Replaces all headers of this name with one header.</summary>
     public sealed record SetHeader(string Name, string Value) : HttpAction;
 
-    /// <summary>Puts a header behind those of that name.</summary>
+    /// <summary>Adds a header after any existing ones of this name.</summary>
     public sealed record AddHeader(string Name, string Value) : HttpAction;
 
     /// <summary>
-    /// Replaces the whole value of each header of that name in which a regular expression matches; the text as in <see cref="ReplacePath"/> (HAProxy
-    /// replace-header).
+    /// Replaces the whole value of each header of this name that matches a regular expression. The replacement syntax is that of
+    /// <see cref="ReplacePath"/> (HAProxy replace-header).
     /// </summary>
     public sealed record ReplaceHeader(string Name, string Regex, string With) : HttpAction;
 
-    /// <summary>Takes every header of that name away.</summary>
+    /// <summary>Removes all headers of this name.</summary>
     public sealed record DeleteHeader(string Name) : HttpAction;
 
     /// <summary>Replaces the path; the query stays.</summary>
     public sealed record SetPath(string Path) : HttpAction;
 
     /// <summary>
-    /// Replaces the whole path where a regular expression matches in it; the query stays. In the text, <c>\0</c> is the match and <c>\1</c> to
-    /// <c>\9</c> are its groups (HAProxy replace-path).
+    /// Replaces the whole path if a regular expression matches in it, and keeps the query. In the replacement, <c>\0</c> is the match and
+    /// <c>\1</c> to <c>\9</c> are its groups (HAProxy replace-path).
     /// </summary>
     public sealed record ReplacePath(string Regex, string With) : HttpAction;
 }
@@ -157,10 +170,10 @@ public abstract record HttpAction
 /// <summary>Persistence by a cookie that the proxy adds (HAProxy <c>cookie NAME insert</c>).</summary>
 public sealed record CookieSettings(string Name)
 {
-    /// <summary>The server does not see the cookie, and the client gets it only when it has none or another.</summary>
+    /// <summary>The server does not see the cookie, and the client receives it only if its own is missing or different.</summary>
     public bool Indirect { get; init; }
 
-    /// <summary>Answers with the cookie may not be stored by shared caches (<c>Cache-Control: private</c>).</summary>
+    /// <summary>Shared caches must not store responses with the cookie (<c>Cache-Control: private</c>).</summary>
     public bool NoCache { get; init; }
 
     /// <summary>Hidden from scripts.</summary>
@@ -172,14 +185,14 @@ public sealed record CookieSettings(string Name)
     /// <summary>Empty: the host of the request.</summary>
     public string Domain { get; init; } = "";
 
-    /// <summary>Whether browsers send it when another site leads to this one.</summary>
+    /// <summary>Whether browsers send the cookie with cross-site requests.</summary>
     public CookieSameSite SameSite { get; init; }
 }
 
 /// <summary>The attribute SameSite of a cookie.</summary>
 public enum CookieSameSite
 {
-    /// <summary>Not there; browsers take Lax.</summary>
+    /// <summary>The attribute is omitted, and browsers assume Lax.</summary>
     Unset,
 
     Lax,

@@ -3,6 +3,6 @@ using System.Net;
 
 namespace HaActors.Net.Model;
 
-/// <summary>What only a frontend has whose connections Linux passes to the servers.</summary>
-/// <param name="UdpBinds">Where it takes datagrams, beside the connections to <see cref="FrontendSettings.Binds"/>.</param>
+/// <summary>The settings of a frontend in mode kernel, where Linux forwards connections to the servers.</summary>
+/// <param name="UdpBinds">The UDP endpoints, in addition to the TCP endpoints in <see cref="FrontendSettings.Binds"/>.</param>
 public sealed record KernelSettings(ImmutableArray<IPEndPoint> UdpBinds);

@@ -10,6 +10,6 @@ public sealed record LdapProbeSettings(string User, string Password, TlsUse Use,
     /// <inheritdoc/>
     public override IEnumerable<string> Secrets => [Password];
 
-    /// <summary>Without the password.</summary>
+    /// <summary>Omits the password.</summary>
     public override string ToString() => $"ldap {User}";
 }

@@ -1,38 +1,40 @@
 namespace HaActors.Net.Model;
 
-/// <summary>One <c>ha.frontends.NAME.limits.NAME</c> entry: how much one source may do, and what follows if it does more.</summary>
-/// <param name="Key">What counts as one source.</param>
-/// <param name="Most">Most that passes, 0-1000000000000.</param>
-/// <param name="Period">For how long it is counted, 1 s-1 h; zero with <see cref="LimitCount.OpenConnections"/>.</param>
-public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, long Most, TimeSpan Period, LimitAction Then)
+/// <summary>
+/// A <c>ha.frontends.NAME.limits.NAME</c> entry: a rate or connection limit per source, and the action when it is exceeded.
+/// </summary>
+/// <param name="Key">What identifies a source.</param>
+/// <param name="Max">The highest allowed count, 0-1000000000000.</param>
+/// <param name="Period">The counting period, 1 s-1 h; zero with <see cref="LimitCount.OpenConnections"/>.</param>
+public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, long Max, TimeSpan Period, LimitAction Then)
 {
-    /// <summary>Most limits of a frontend: a session has a bit for each.</summary>
-    public const int MostOfFrontend = 32;
+    /// <summary>A session has one bit for each limit of its frontend.</summary>
+    public const int MaxPerFrontend = 32;
 
-    /// <summary>Sources that are counted at a time, 64-10000000; beyond them, those that did least are forgotten. 70 bytes each.</summary>
+    /// <summary>The number of sources tracked, 64-10000000, at 70 bytes each. Beyond that, the least active ones are evicted.</summary>
     public int Size { get; init; } = 65536;
 
-    /// <summary>Connections or requests that it is about; null: all.</summary>
+    /// <summary>The connections or requests that the limit applies to; null for all.</summary>
     public HttpCondition? When { get; init; }
 
-    /// <summary>The limit as the configuration has it, without what follows, and that.</summary>
+    /// <summary>The limit as written in the configuration, without its action. The next property has the action.</summary>
     public string Text { get; init; } = "";
     public string ThenText { get; init; } = "";
 
-    /// <summary>Seconds until nothing is left of what a source did.</summary>
+    /// <summary>Seconds until a source's count has fully expired.</summary>
     public int RetryAfter => Math.Max(1, (int)Math.Ceiling(Period.TotalSeconds));
 
-    /// <summary>Whether it is about requests, which only mode http knows.</summary>
+    /// <summary>Whether the limit requires mode http.</summary>
     public bool NeedsHttp => Count is LimitCount.Requests or LimitCount.Errors || Key.On != StickKey.Source || Then is LimitAction.Deny;
 }
 
-/// <summary>What counts as one source.</summary>
-/// <param name="Name">Of the header or cookie; empty with <see cref="StickKey.Source"/>.</param>
-/// <param name="Length4">Bits of an IPv4 address that count, 1-32.</param>
-/// <param name="Length6">Bits of an IPv6 address that count, 1-128.</param>
+/// <summary>What identifies a source.</summary>
+/// <param name="Name">The header or cookie name; empty with <see cref="StickKey.Source"/>.</param>
+/// <param name="Length4">The IPv4 prefix length, 1-32.</param>
+/// <param name="Length6">The IPv6 prefix length, 1-128.</param>
 public sealed record LimitKey(StickKey On, string Name = "", int Length4 = 32, int Length6 = 64);
 
-/// <summary>What a limit counts, in HAProxy's words for stick tables.</summary>
+/// <summary>What a limit counts, with the equivalent HAProxy stick table counters.</summary>
 public enum LimitCount
 {
     /// <summary><c>conn_cur</c>.</summary>
@@ -44,34 +46,34 @@ public enum LimitCount
     /// <summary><c>http_req_rate</c>.</summary>
     Requests,
 
-    /// <summary><c>http_err_rate</c>: answers with a status of 400 to 499, those of limits aside.</summary>
+    /// <summary><c>http_err_rate</c>: responses with status 400 to 499, except those caused by limits.</summary>
     Errors,
 
     /// <summary><c>bytes_out_rate</c>: bytes to the client.</summary>
     BytesOut,
 }
 
-/// <summary>What follows when a source is over a limit.</summary>
+/// <summary>The action when a source exceeds a limit.</summary>
 public abstract record LimitAction
 {
     private LimitAction()
     {
     }
 
-    /// <summary>Nothing but a line in the log.</summary>
+    /// <summary>Only logs a line.</summary>
     public sealed record Log : LimitAction;
 
     /// <summary>The connection is reset.</summary>
     public sealed record Reject : LimitAction;
 
-    /// <summary>The request is answered by an error that says when to come again.</summary>
+    /// <summary>Responds with an error that specifies when to retry.</summary>
     public sealed record Deny(int Status) : LimitAction;
 
-    /// <summary>The client waits for a refusal.</summary>
+    /// <summary>Delays the client and then rejects it.</summary>
     /// <param name="Time">100 ms-1 min.</param>
     public sealed record Tarpit(TimeSpan Time) : LimitAction;
 
-    /// <summary>The connection is reset, and all others of the source are for a time, on all frontends.</summary>
+    /// <summary>Resets the connection, and for a time all other connections of the source on all frontends.</summary>
     /// <param name="Time">1 s-365 d.</param>
     public sealed record Ban(TimeSpan Time) : LimitAction;
 }

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace HaActors.Net.Model;
 
-/// <summary>The mail protocols that a probe speaks.</summary>
+/// <summary>The mail protocols that a probe supports.</summary>
 public enum MailProtocol
 {
     /// <summary>RFC 5321, with RFC 3207 for STARTTLS and RFC 4954 for login.</summary>
@@ -22,15 +22,15 @@ public enum MailProtocol
 /// <param name="User">Not empty.</param>
 public sealed record Login(string User, string Password)
 {
-    /// <summary>For AUTH PLAIN (RFC 4616): an empty identity to act for, the user, the password.</summary>
+    /// <summary>The AUTH PLAIN credentials (RFC 4616): an empty authorization identity, the user and the password.</summary>
     public string Plain => Convert.ToBase64String(Encoding.UTF8.GetBytes($"\0{User}\0{Password}"));
 
     /// <inheritdoc/>
     public override string ToString() => User;
 }
 
-/// <summary>A conversation with a mail server: greeting, TLS, login, leave-taking (<c>type = smtp|lmtp|pop3|imap</c>).</summary>
-/// <param name="Hello">Name by which an SMTP or LMTP probe introduces itself.</param>
+/// <summary>A mail server check: greeting, TLS, login and quit (<c>type = smtp|lmtp|pop3|imap</c>).</summary>
+/// <param name="Hello">The name that an SMTP or LMTP probe sends in its hello command.</param>
 /// <param name="Use">When TLS begins.</param>
 /// <param name="Tls">Null if and only if <paramref name="Use"/> is <see cref="TlsUse.None"/>.</param>
 /// <param name="Login">Null: no login.</param>

@@ -1,6 +1,6 @@
 namespace HaActors.Net.Model;
 
-/// <summary>Which traffic tells of a server in trouble (HAProxy <c>observe</c>).</summary>
+/// <summary>Which errors in live traffic count against a server (HAProxy <c>observe</c>).</summary>
 public enum ObserveLayer
 {
     /// <summary>None.</summary>
@@ -9,22 +9,24 @@ public enum ObserveLayer
     /// <summary>Connections that fail, or that the server resets.</summary>
     Layer4,
 
-    /// <summary>Those, and answers of mode http that are bad or do not come.</summary>
+    /// <summary>Layer 4 errors, and bad or missing responses in mode http.</summary>
     Layer7,
 }
 
-/// <summary>What so much trouble leads to (HAProxy <c>on-error</c>). Each also brings the next probe on within fastinter.</summary>
-public enum SuspicionEffect
+/// <summary>
+/// The action when the error limit is reached (HAProxy <c>on-error</c>). Each also schedules the next probe within fastinter.
+/// </summary>
+public enum TrafficErrorAction
 {
-    /// <summary>Nothing else.</summary>
+    /// <summary>Only schedules the next probe sooner.</summary>
     FastInter,
 
     /// <summary>Counts as one failed probe.</summary>
     FailCheck,
 
-    /// <summary>Leaves one failed probe to go before the server is down.</summary>
+    /// <summary>The next failed probe takes the server down.</summary>
     SuddenDeath,
 
-    /// <summary>Takes the server down at once.</summary>
+    /// <summary>Takes the server down immediately.</summary>
     MarkDown,
 }

@@ -4,6 +4,6 @@ namespace HaActors.Net.Model;
 /// <param name="Text">1 or more characters of printable ASCII.</param>
 public sealed record Password(string Text)
 {
-    /// <summary>Stars, as many for every password.</summary>
+    /// <summary>The same asterisks for every password.</summary>
     public override string ToString() => "***";
 }

@@ -7,7 +7,7 @@ public abstract record ProbeSettings
     {
     }
 
-    /// <summary>What a probe tells the server and nobody else, as it goes over the wire: no server gets it into a result by quoting it.</summary>
+    /// <summary>The secrets that a probe sends, in wire form. They are redacted from results in case a server echoes them.</summary>
     public virtual IEnumerable<string> Secrets => [];
 }
 

@@ -2,23 +2,28 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Model;
 
-/// <summary>What of a server's health is its own, beside its backend's check.</summary>
-/// <param name="Agent">Null: nobody on the server is asked.</param>
-/// <param name="Track">Empty: its own check decides. Else it follows these servers, each of which tracks the next, and the check of the last one
-/// decides (HAProxy <c>track</c>).</param>
-/// <param name="SlowStart">How long its weight grows after it came up, 0-1 h; zero: it has all of it at once (HAProxy <c>slowstart</c>).</param>
-/// <param name="ShutdownSessions">Whether its sessions are ended when it goes down (HAProxy <c>on-marked-down shutdown-sessions</c>).</param>
+/// <summary>A server's own health settings, in addition to its backend's check.</summary>
+/// <param name="Agent">Null for no agent check.</param>
+/// <param name="Track">
+/// The chain of servers that this one tracks, where the check of the last one decides (HAProxy <c>track</c>). Empty to use its own check.
+/// </param>
+/// <param name="SlowStart">
+/// The time over which its weight ramps up after it comes up, 0-1 h; zero for full weight immediately (HAProxy <c>slowstart</c>).
+/// </param>
+/// <param name="ShutdownSessions">
+/// Whether its sessions are closed when it goes down (HAProxy <c>on-marked-down shutdown-sessions</c>).
+/// </param>
 public sealed record ServerHealthSettings(AgentSettings? Agent, ImmutableArray<ServerName> Track, TimeSpan SlowStart, bool ShutdownSessions)
 {
-    /// <summary>Those of <see cref="Track"/> that begin in maintenance.</summary>
+    /// <summary>The servers in <see cref="Track"/> that start in maintenance.</summary>
     public ImmutableArray<ServerName> TrackedDisabled { get; init; } = [];
 
-    /// <summary>Null: the backend's check is its check.</summary>
+    /// <summary>Null to use the backend's check.</summary>
     public CheckSettings? Check { get; init; }
 
     public InitState InitState { get; init; }
 
-    /// <summary>Nothing of all this.</summary>
+    /// <summary>No server-specific settings.</summary>
     public static ServerHealthSettings None { get; } = new(null, [], TimeSpan.Zero, false);
 }
 
@@ -44,23 +49,23 @@ public enum InitState
 /// <summary>A server of a backend.</summary>
 public sealed record ServerName(string Backend, string Server);
 
-/// <summary>A program on the server that says in words how it does (HAProxy <c>agent-check</c>).</summary>
-/// <param name="Host">Null: the server's.</param>
+/// <summary>An agent on the server that reports its state as text (HAProxy <c>agent-check</c>).</summary>
+/// <param name="Host">Null for the server's host.</param>
 /// <param name="Port">1-65535.</param>
-/// <param name="Inter">From start to start of two questions, 10 ms-1 h.</param>
-/// <param name="Send">What is sent first; empty: nothing.</param>
+/// <param name="Inter">The interval between queries, from start to start, 10 ms-1 h.</param>
+/// <param name="Send">The text to send first; may be empty.</param>
 public sealed record AgentSettings(string? Host, int Port, TimeSpan Inter, string Send);
 
-/// <summary>Programs that are run when a server of a backend changes (keepalived <c>notify_up</c>, hfm <c>change_success</c>).</summary>
-/// <param name="Up">Absolute path and arguments; empty: none.</param>
-/// <param name="Down">The same when one goes down.</param>
-/// <param name="Timeout">Limit on one run, 10 ms-1 h; then its group gets SIGINT, and a second later SIGKILL.</param>
+/// <summary>Programs that run when a server of a backend changes state (keepalived <c>notify_up</c>, hfm <c>change_success</c>).</summary>
+/// <param name="Up">Absolute path and arguments of the program for a server that comes up; empty for none.</param>
+/// <param name="Down">The same for a server that goes down.</param>
+/// <param name="Timeout">10 ms-1 h. After it the process group gets SIGINT, and a second later SIGKILL.</param>
 public sealed record NotifySettings(ImmutableArray<string> Up, ImmutableArray<string> Down, TimeSpan Timeout)
 {
-    /// <summary>Whether a server's first verdict is told, too.</summary>
+    /// <summary>Whether a server's first check result also triggers a program.</summary>
     public bool First { get; init; }
 
-    /// <summary>Whom they run as: ACCOUNT or ACCOUNT:GROUP; empty: the configuration leaves it open.</summary>
+    /// <summary>ACCOUNT or ACCOUNT:GROUP to run as; empty if not configured.</summary>
     public string User { get; init; } = "";
 
     /// <summary>None.</summary>

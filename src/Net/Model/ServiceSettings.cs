@@ -17,34 +17,34 @@ public sealed record ServiceSettings(
     ImmutableArray<FrontendSettings> Frontends,
     ImmutableArray<BackendSettings> Backends)
 {
-    /// <summary>How calmly VIPs are rearranged.</summary>
+    /// <summary>Damping for VIP moves.</summary>
     public PlacementSettings Placement { get; init; } = new();
 
-    /// <summary>"HOST:PORT" of the nodes that the configuration names, which are to be there.</summary>
+    /// <summary>"HOST:PORT" of the configured nodes, which are expected to be present.</summary>
     public ImmutableArray<string> Seeds { get; init; } = [];
 
     /// <summary>
-    /// The backends that differ from the revision before, those that are gone included, if nothing else does and no server tracks another; null: anything may
-    /// differ. Those with <c>notify-first</c> count as changed.
+    /// The backends that changed or were removed since the previous revision. Set only if nothing else changed and no server tracks
+    /// another; null means that anything may have changed. Backends with <c>notify-first</c> always count as changed.
     /// </summary>
     public ImmutableHashSet<string>? ChangedBackends { get; init; }
 
-    /// <summary>By which nodes compare their configurations; null: the settings were not read from a file.</summary>
+    /// <summary>Used to compare configurations between nodes; null if the settings were not read from a file.</summary>
     public ConfigFingerprint? Fingerprint { get; init; }
 
-    /// <summary>Whose clients are turned away always, or never.</summary>
+    /// <summary>The networks that are always or never rejected.</summary>
     public ClientLists Clients { get; init; } = ClientLists.None;
 
     /// <summary>Bounds on the tables that nodes share.</summary>
     public ReplicationSettings Replication { get; init; } = new();
 
-    /// <summary>What VIPs may depend on beside their interface.</summary>
+    /// <summary>The tracks that VIPs may depend on in addition to their interface.</summary>
     public ImmutableArray<TrackSettings> Tracks { get; init; } = [];
 }
 
-/// <summary>The <c>ha.clients</c> block: networks.</summary>
-/// <param name="Allowed">Their clients are never banned, and no limit holds for them.</param>
-/// <param name="Banned">Their clients may not connect, unless they are allowed.</param>
+/// <summary>The <c>ha.clients</c> block.</summary>
+/// <param name="Allowed">Networks whose clients are never banned or limited.</param>
+/// <param name="Banned">Networks whose clients may not connect, unless they are also allowed.</param>
 public sealed record ClientLists(ImmutableArray<IPNetwork> Allowed, ImmutableArray<IPNetwork> Banned)
 {
     public static readonly ClientLists None = new([], []);
@@ -52,19 +52,21 @@ public sealed record ClientLists(ImmutableArray<IPNetwork> Allowed, ImmutableArr
 
 /// <summary>This machine: the <c>ha.node</c> block.</summary>
 /// <param name="Name">Unique in the cluster.</param>
-/// <param name="Interface">Interface of VIPs that name none.</param>
-/// <param name="Address">The machine's own IPv4 address on that interface: source of its adverts, host of its cluster endpoint.</param>
-/// <param name="Weight">Share of the VIPs relative to the other nodes, 0-1000; 0 holds none unless nobody else can.</param>
+/// <param name="Interface">The default interface for VIPs.</param>
+/// <param name="Address">The node's own IPv4 address on that interface, used as the advert source and for its cluster endpoint.</param>
+/// <param name="Weight">
+/// Share of the VIPs relative to the other nodes, 0-1000. With 0 the node holds a VIP only if no other node can.
+/// </param>
 public sealed record NodeSettings(string Name, string Interface, IPAddress Address, int Weight)
 {
     /// <summary>HAProxy's default.</summary>
-    public const int LeastBufferSize = 16 * 1024;
+    public const int MinBufferSize = 16 * 1024;
 
-    /// <summary>Places in a buffer and the margin before it fit into 16 bits.</summary>
-    public const int MostBufferSize = 60 * 1024 - 1;
+    /// <summary>Offsets into a buffer, including its headroom, must fit in 16 bits.</summary>
+    public const int MaxBufferSize = 60 * 1024 - 1;
 
-    /// <summary>Bytes of the longest head of a request or an answer, 16384-61439 (HAProxy <c>tune.bufsize</c>).</summary>
-    public int BufferSize { get; init; } = LeastBufferSize;
+    /// <summary>The maximum size of a request or response head in bytes, 16384-61439 (HAProxy <c>tune.bufsize</c>).</summary>
+    public int BufferSize { get; init; } = MinBufferSize;
 
     public static TimeSpan MaxTicketKeyRotation { get; } = TimeSpan.FromHours(24);
 

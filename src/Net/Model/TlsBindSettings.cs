@@ -2,17 +2,19 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Model;
 
-/// <summary>How a frontend speaks TLS with its clients (HAProxy <c>bind … ssl</c>).</summary>
-/// <param name="Certificates">Not empty; the first serves clients that ask for no name or an unknown one.</param>
-/// <param name="Protocols">What is agreed to by ALPN (RFC 7301), best first; empty: nothing is said.</param>
-/// <param name="Minimum">Lowest version of the protocol.</param>
-/// <param name="ClientAuthorities">PEM file of the authorities of clients' certificates (HAProxy <c>ca-file</c>); null: none are asked for.</param>
-/// <param name="RequiresClientCertificate">HAProxy <c>verify required</c>; else <c>optional</c>.</param>
+/// <summary>The TLS settings of a frontend (HAProxy <c>bind … ssl</c>).</summary>
+/// <param name="Certificates">Not empty. The first is the default for a missing or unknown server name.</param>
+/// <param name="Protocols">The ALPN protocols (RFC 7301) in order of preference; empty disables ALPN.</param>
+/// <param name="Minimum">The lowest TLS version.</param>
+/// <param name="ClientCaFile">
+/// PEM file of the CAs for client certificates (HAProxy <c>ca-file</c>); null to request no client certificate.
+/// </param>
+/// <param name="RequiresClientCertificate">HAProxy <c>verify required</c>; otherwise <c>optional</c>.</param>
 public sealed record TlsBindSettings(
     ImmutableArray<TlsCertificate> Certificates,
     ImmutableArray<string> Protocols,
     TlsVersion Minimum,
-    string? ClientAuthorities,
+    string? ClientCaFile,
     bool RequiresClientCertificate)
 {
     public TlsAlgorithms Algorithms { get; init; } = TlsAlgorithms.Modern;
@@ -26,24 +28,24 @@ public sealed record TlsBindSettings(
     /// <summary>Clients can resume sessions with tickets. False is HAProxy's <c>no-tls-tickets</c>.</summary>
     public bool UsesTickets { get; init; } = true;
 
-    /// <summary>Revocation lists for <see cref="ClientAuthorities"/> (HAProxy <c>crl-file</c>); null: none.</summary>
+    /// <summary>Revocation lists for <see cref="ClientCaFile"/> (HAProxy <c>crl-file</c>); null: none.</summary>
     public string? ClientCrlFile { get; init; }
 
     /// <summary>Names with their own client authentication (the options in an HAProxy <c>crt-list</c>).</summary>
     public ImmutableArray<NamedClientAuth> ClientAuthByName { get; init; } = [];
 
     /// <summary>The client authentication for all other names.</summary>
-    public ClientAuthSettings DefaultClientAuth => new(ClientAuthorities, RequiresClientCertificate, ClientCrlFile);
+    public ClientAuthSettings DefaultClientAuth => new(ClientCaFile, RequiresClientCertificate, ClientCrlFile);
 }
 
 /// <summary>A certificate with its chain and key, as files.</summary>
-/// <param name="ChainFile">PEM file: the certificate, then those between it and its authority.</param>
-/// <param name="KeyFile">PEM file of the private key; may be the same.</param>
-/// <param name="Names">DNS names that it is for, in lower case; <c>*.</c> at the start stands for one label.</param>
-/// <param name="Fingerprint">Of the files' content, so that a renewed certificate makes other settings.</param>
+/// <param name="ChainFile">PEM file with the certificate, followed by its intermediates.</param>
+/// <param name="KeyFile">PEM file of the private key; may be the same file.</param>
+/// <param name="Names">Its DNS names in lower case. A leading <c>*.</c> matches one label.</param>
+/// <param name="Fingerprint">A hash of the files, so that a renewed certificate changes the settings.</param>
 public sealed record TlsCertificate(string ChainFile, string KeyFile, ImmutableArray<string> Names, string Fingerprint)
 {
-    /// <summary>The last moment of the first certificate, UTC.</summary>
+    /// <summary>The expiry time of the first certificate, UTC.</summary>
     public DateTime NotAfter { get; init; } = DateTime.MaxValue;
 
     /// <summary>The OID of the key's algorithm. A name can have one certificate for each, such as RSA and ECDSA.</summary>

@@ -1,23 +1,23 @@
 namespace HaActors.Net.Model;
 
-/// <summary>When a probe's connection begins to speak TLS.</summary>
+/// <summary>When a probe's connection starts TLS.</summary>
 public enum TlsUse
 {
     /// <summary>Never.</summary>
     None,
 
-    /// <summary>At once, as on the ports 443, 465, 993 and 995.</summary>
+    /// <summary>Immediately, as on ports 443, 465, 993 and 995.</summary>
     Implicit,
 
     /// <summary>After the protocol's own command for it (STARTTLS, STLS, SSLRequest).</summary>
     StartTls,
 }
 
-/// <summary>How a probe speaks TLS. The names are HAProxy's server keys.</summary>
-/// <param name="Sni">Name that is asked for and that the certificate must bear; null: the server's host.</param>
-/// <param name="Verify">Whether a certificate that is not trusted, not valid or for another name fails the probe.</param>
-/// <param name="CaFile">PEM file of the only authorities that count; null: the system's.</param>
-/// <param name="ExpiryWarning">A probe warns when the certificate ends within this time; zero: never.</param>
+/// <summary>The TLS settings of a probe, named after HAProxy's server keywords.</summary>
+/// <param name="Sni">The SNI name, which the certificate must match; null for the server's host.</param>
+/// <param name="Verify">Whether an untrusted, invalid or mismatched certificate fails the probe.</param>
+/// <param name="CaFile">PEM file of the only trusted CAs; null for the system's CAs.</param>
+/// <param name="ExpiryWarning">A probe warns if the certificate expires within this time; zero disables the warning.</param>
 public sealed record TlsSettings(string? Sni, bool Verify, string? CaFile, TimeSpan ExpiryWarning);
 
 /// <summary>A TLS handshake (<c>type = tls</c>).</summary>

@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Model;
 
-/// <summary>How a backend speaks TLS with its servers (HAProxy <c>server … ssl</c>).</summary>
-/// <param name="Sni">Name that is asked for and that the certificate must bear; null: the server's host.</param>
-/// <param name="Verify">Whether the certificate must be trusted and be for that name or host.</param>
-/// <param name="CaFile">PEM file of the only authorities that count; null: the system's.</param>
+/// <summary>The TLS settings for a backend's server connections (HAProxy <c>server … ssl</c>).</summary>
+/// <param name="Sni">The SNI name, which the certificate must match; null for the server's host.</param>
+/// <param name="Verify">Whether the certificate must be trusted and match that name or host.</param>
+/// <param name="CaFile">PEM file of the only trusted CAs; null for the system's CAs.</param>
 public sealed record TlsServerSettings(string? Sni, bool Verify, string? CaFile)
 {
-    /// <summary>What is offered by ALPN (RFC 7301), best first; empty: nothing.</summary>
+    /// <summary>The ALPN protocols to offer (RFC 7301), in order of preference; may be empty.</summary>
     public ImmutableArray<string> Protocols { get; init; } = [];
 
-    /// <summary>Shown to servers that ask for one; null: none.</summary>
+    /// <summary>The client certificate for servers that request one; null for none.</summary>
     public TlsCertificate? Certificate { get; init; }
 
     /// <summary>Lowest version of the protocol.</summary>
@@ -25,7 +25,7 @@ public sealed record TlsServerSettings(string? Sni, bool Verify, string? CaFile)
     /// <summary>A hash of <see cref="CaFile"/> and <see cref="CrlFile"/>, so that new content changes the settings.</summary>
     public string CaFingerprint { get; init; } = "";
 
-    /// <summary>By the protocols in the list, not by the identity of the list.</summary>
+    /// <summary>Compares the protocol list by content.</summary>
     public bool Equals(TlsServerSettings? other) =>
         other is not null
         && (Sni, Verify, CaFile, Certificate?.Fingerprint, Minimum, CaFingerprint)

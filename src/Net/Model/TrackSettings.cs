@@ -1,34 +1,39 @@
 namespace HaActors.Net.Model;
 
 /// <summary>
-/// One <c>ha.track</c> entry: something on this node that VIPs depend on beside their own interface. keepalived's vrrp_script,
-/// track_interface, vrrp_track_process and track_file; words and meaning are from there.
+/// A <c>ha.track</c> entry: a local resource that VIPs depend on in addition to their interface. Names and semantics follow keepalived's
+/// vrrp_script, track_interface, vrrp_track_process and track_file.
 /// </summary>
-/// <param name="Name">Key of the entry, by which VIPs name it.</param>
-/// <param name="Interval">Start to start of two looks, 10 ms-1 h; an interface is looked at when the kernel tells of it.</param>
-/// <param name="Rise">Successes in a row that let a failed one pass, 1-100; scripts and processes only.</param>
-/// <param name="Fall">Failures in a row that make it fail, 1-100; scripts and processes only.</param>
-/// <param name="Weight">What a failure does: 0 takes the VIPs from this node, another lowers its priority by that much, -253 to 253. A file: factor of the number in it.</param>
-/// <param name="Reverse">Success is failure and the other way round; a file's number changes its sign.</param>
-/// <param name="InitFail">Failed until it has passed rise times, instead of judged by its first look.</param>
+/// <param name="Name">The entry's key, by which VIPs reference it.</param>
+/// <param name="Interval">
+/// The time between probes, from start to start, 10 ms-1 h. Interfaces are checked on kernel notifications instead.
+/// </param>
+/// <param name="Rise">Consecutive successes after which a failed track passes, 1-100; scripts and processes only.</param>
+/// <param name="Fall">Consecutive failures after which it fails, 1-100; scripts and processes only.</param>
+/// <param name="Weight">
+/// -253 to 253. With 0 a failure removes the VIPs from this node; otherwise it lowers the priority by this amount. For a file, the factor
+/// applied to its number.
+/// </param>
+/// <param name="Reverse">Swaps success and failure, and negates a file's number.</param>
+/// <param name="InitFail">The track starts as failed until it has passed rise times. Otherwise the first probe decides.</param>
 public sealed record TrackSettings(
     string Name, TrackTarget Target, TimeSpan Interval, int Rise, int Fall, int Weight, bool Reverse, bool InitFail);
 
-/// <summary>What is looked at.</summary>
+/// <summary>The resource that a track monitors.</summary>
 public abstract record TrackTarget;
 
 /// <summary>The carrier of an interface, which need not carry a VIP; one that does not exist has none.</summary>
 public sealed record InterfaceTarget(string Interface) : TrackTarget;
 
-/// <summary>A program whose exit code 0 means well.</summary>
-/// <param name="Timeout">One that takes longer has failed, 10 ms-1 h.</param>
+/// <summary>A program whose exit code 0 means healthy.</summary>
+/// <param name="Timeout">A longer run is a failure, 10 ms-1 h.</param>
 public sealed record ScriptTarget(ProgramProbeSettings Program, TimeSpan Timeout) : TrackTarget;
 
-/// <summary>As many processes of a name as are wanted.</summary>
-/// <param name="Process">As in the Name line of proc(5)'s status, of which Linux keeps 15 characters.</param>
-/// <param name="Quorum">At least, 0-1000000.</param>
-/// <param name="QuorumMax">At most, 0-1000000.</param>
+/// <summary>The required number of processes with a given name.</summary>
+/// <param name="Process">As in the Name line of proc(5)'s status, which Linux truncates to 15 characters.</param>
+/// <param name="Quorum">The minimum, 0-1000000.</param>
+/// <param name="QuorumMax">The maximum, 0-1000000.</param>
 public sealed record ProcessTarget(string Process, int Quorum, int QuorumMax) : TrackTarget;
 
-/// <summary>A whole number in a file; 0 is well, and so is a file that is not there.</summary>
+/// <summary>An integer in a file. Both 0 and a missing file mean healthy.</summary>
 public sealed record FileTarget(string Path) : TrackTarget;

@@ -3,11 +3,11 @@ using System.Collections.Immutable;
 namespace HaActors.Net.Model;
 
 /// <summary>
-/// Programs that are told what becomes of a VIP on this node (keepalived's notify_master, notify_backup, notify_fault, notify_stop and notify):
-/// absolute path and arguments each, run without a shell; empty: none.
+/// Programs that run when a VIP changes state on this node (keepalived's notify_master, notify_backup, notify_fault, notify_stop and
+/// notify). Each is an absolute path and arguments, run without a shell, or empty for none.
 /// </summary>
-/// <param name="Any">Runs at every change, with what has changed as four more arguments.</param>
-/// <param name="Timeout">On one run, 10 ms-1 h.</param>
+/// <param name="Any">Runs on every change, with four additional arguments that describe it.</param>
+/// <param name="Timeout">The timeout of one run, 10 ms-1 h.</param>
 public sealed record VipNotifySettings(
     ImmutableArray<string> Master,
     ImmutableArray<string> Backup,
@@ -16,9 +16,9 @@ public sealed record VipNotifySettings(
     ImmutableArray<string> Any,
     TimeSpan Timeout)
 {
-    /// <summary>Whom they run as: ACCOUNT or ACCOUNT:GROUP; empty: the configuration leaves it open.</summary>
+    /// <summary>ACCOUNT or ACCOUNT:GROUP to run as; empty if not configured.</summary>
     public string User { get; init; } = "";
 
-    /// <summary>Nobody is told.</summary>
+    /// <summary>No programs.</summary>
     public static VipNotifySettings None { get; } = new([], [], [], [], [], TimeSpan.FromMinutes(1));
 }

@@ -3,22 +3,21 @@ using System.Net.Sockets;
 
 namespace HaActors.Net.Names;
 
-/// <summary>What is known of a host's address.</summary>
-/// <param name="Address">The last one that was found; null: none ever was.</param>
-/// <param name="Failure">A sentence on why the last lookup found none; empty: it did, or none has ended yet.</param>
+/// <summary>The resolution state of a host name.</summary>
+/// <param name="Address">The last address found; null if none was ever found.</param>
+/// <param name="Failure">Why the last lookup failed; empty if it succeeded or none has completed.</param>
 public sealed record HostAddress(IPAddress? Address, string Failure)
 {
-    /// <summary>Before the first lookup has ended.</summary>
-    public static HostAddress Awaited { get; } = new(null, "");
+    /// <summary>The state before the first lookup completes.</summary>
+    public static HostAddress Pending { get; } = new(null, "");
 
-    /// <summary>Whether the first lookup has yet to end.</summary>
-    public bool IsAwaited => this == Awaited;
+    public bool IsPending => this == Pending;
 
     /// <summary>
-    /// After a lookup. The address stays the same for as long as it is among those found, as name servers give them in another order each time;
-    /// else it is the first of IPv4, and one of IPv6 only where there is no other.
+    /// Returns the state after a lookup. Keeps the current address while it is among the results, because name servers rotate their order.
+    /// Otherwise picks the first IPv4 address, and an IPv6 address only if there is none.
     /// </summary>
-    /// <param name="found">At least one.</param>
+    /// <param name="found">At least one address.</param>
     internal HostAddress After(IPAddress[] found) => new(
         found.FirstOrDefault(address => address.Equals(Address))
             ?? found.FirstOrDefault(address => address.AddressFamily == AddressFamily.InterNetwork)

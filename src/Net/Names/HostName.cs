@@ -10,24 +10,24 @@ namespace HaActors.Net.Names;
 /// </summary>
 internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, TimeProvider time)
 {
-    /// <summary>Between lookups while there is no address, as at a start before the network is there.</summary>
-    public static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
+    /// <summary>The time between lookups while there is no address, for example at startup before the network is up.</summary>
+    public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    // Names of servers mostly stand in /etc/hosts; this is for the ones that move.
-    private static readonly TimeSpan Refresh = TimeSpan.FromSeconds(30);
+    // Most server names are in /etc/hosts. The refresh is for those that change.
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
-    private volatile HostAddress _known = HostAddress.Awaited;
-    private TaskCompletionSource<HostAddress>? _underWay;
+    private volatile HostAddress _current = HostAddress.Pending;
+    private TaskCompletionSource<HostAddress>? _pending;
     private long _endedAt;
     private ImmutableArray<IPAddress> _addresses = [];
 
-    /// <summary>Something else than before is known; raised on the thread of the lookup.</summary>
+    /// <summary>Raised on the lookup thread when the result changes.</summary>
     public event Action? Changed;
 
     public string Name => name;
 
-    public HostAddress Known => _known;
+    public HostAddress Current => _current;
 
     /// <summary>The addresses of the last successful lookup, in numeric order. It is the same array for as long as they are the same.</summary>
     public ImmutableArray<IPAddress> Addresses()
@@ -36,36 +36,36 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
             return _addresses;
     }
 
-    /// <summary>Begins a lookup if one is due.</summary>
-    /// <returns>What is known; while that is no address, what the lookup under way finds.</returns>
+    /// <summary>Starts a lookup if one is due.</summary>
+    /// <returns>The current state or, if that has no address, the result of the running lookup.</returns>
     public Task<HostAddress> RenewAsync()
     {
         lock (_gate)
         {
-            if (_underWay is null && IsDue)
+            if (_pending is null && IsDue)
             {
                 new Thread(LookUp) { Name = "ha-name", IsBackground = true }.Start();
-                _underWay = new TaskCompletionSource<HostAddress>(TaskCreationOptions.RunContinuationsAsynchronously);
+                _pending = new TaskCompletionSource<HostAddress>(TaskCreationOptions.RunContinuationsAsynchronously);
             }
 
-            return _known.Address is null && _underWay is not null ? _underWay.Task : Task.FromResult(_known);
+            return _current.Address is null && _pending is not null ? _pending.Task : Task.FromResult(_current);
         }
     }
 
-    private bool IsDue => _known.IsAwaited || time.GetElapsedTime(_endedAt) >= (_known.Address is null ? Retry : Refresh);
+    private bool IsDue => _current.IsPending || time.GetElapsedTime(_endedAt) >= (_current.Address is null ? RetryInterval : RefreshInterval);
 
     private void LookUp()
     {
-        var (before, addresses) = (_known, Addresses());
-        var now = Found(ref addresses);
+        var (before, addresses) = (_current, Addresses());
+        var now = Resolve(ref addresses);
         var hasChanged = now != before || addresses != Addresses();
         TaskCompletionSource<HostAddress> ended;
         lock (_gate)
         {
-            (_addresses, _known) = (addresses, now);
+            (_addresses, _current) = (addresses, now);
             _endedAt = time.GetTimestamp();
-            ended = _underWay!;
-            _underWay = null;
+            ended = _pending!;
+            _pending = null;
         }
 
         ended.SetResult(now);
@@ -73,7 +73,7 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
             Changed?.Invoke();
     }
 
-    private HostAddress Found(ref ImmutableArray<IPAddress> addresses)
+    private HostAddress Resolve(ref ImmutableArray<IPAddress> addresses)
     {
         try
         {
@@ -84,14 +84,14 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
                 .ThenBy(address => Convert.ToHexString(address.GetAddressBytes()), StringComparer.Ordinal).ToImmutableArray();
             if (!ordered.SequenceEqual(addresses))
                 addresses = ordered;
-            return _known.After(found);
+            return _current.After(found);
         }
         catch (Exception error)
         {
-            // Whatever it is: on a thread of its own it would end the process.
+            // An unhandled exception on this thread would terminate the process.
             return Failed(error.Message);
         }
     }
 
-    private HostAddress Failed(string reason) => _known with { Failure = ProbeText.Shorten($"{name} does not resolve: {reason}") };
+    private HostAddress Failed(string reason) => _current with { Failure = ProbeText.Shorten($"{name} does not resolve: {reason}") };
 }

@@ -4,9 +4,12 @@ using System.Net;
 
 namespace HaActors.Net.Names;
 
-/// <summary>Looks names up where this machine does (nsswitch.conf). One per process: what it knows outlives reloads and actor systems.</summary>
-/// <param name="lookUp">Blocks until it has the addresses of a name, or throws; null: the system's resolver.</param>
-/// <param name="time">Null: the system's.</param>
+/// <summary>
+/// Resolves names with the system resolver (nsswitch.conf). There is one instance per process, and its cache outlives reloads and actor
+/// systems.
+/// </summary>
+/// <param name="lookUp">A blocking function that returns the addresses of a name or throws; null for the system resolver.</param>
+/// <param name="time">Null for the system clock.</param>
 public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProvider? time = null) : IHostNames
 {
     private readonly Func<string, IPAddress[]> _lookUp = lookUp ?? Dns.GetHostAddresses;
@@ -21,13 +24,13 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
         if (Literal(host) is { } literal)
             return literal;
         var name = NameOf(host);
-        var known = name.Known;
-        if (known.Address is null || host.Split('/') is not [_, var place, var size])
+        var known = name.Current;
+        if (known.Address is null || host.Split('/') is not [_, var position, var size])
             return known;
 
-        return Templates.AddressOf(name.Name, Number(place), Number(size), name.Addresses) is { } address
+        return Templates.AddressOf(name.Name, Number(position), Number(size), name.Addresses) is { } address
             ? known with { Address = address }
-            : new HostAddress(null, $"{name.Name} has {name.Addresses().Length} addresses, and none is left for server {place}");
+            : new HostAddress(null, $"{name.Name} has {name.Addresses().Length} addresses, and none is left for server {position}");
     }
 
     public async Task<HostAddress> FindAsync(string host)
@@ -37,8 +40,8 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
         return Find(host);
     }
 
-    public IDisposable Follow(IEnumerable<string> hosts, Action changed) =>
-        new Following([.. hosts.Where(host => Literal(host) is null).Select(NameOf).Distinct()], changed, Templates, _time);
+    public IDisposable Watch(IEnumerable<string> hosts, Action changed) =>
+        new Subscription([.. hosts.Where(host => Literal(host) is null).Select(NameOf).Distinct()], changed, Templates, _time);
 
     private HostName NameOf(string host) => _names.GetOrAdd(host.Split('/')[0], name => new HostName(name, _lookUp, _time));
 
@@ -46,22 +49,22 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
 
     private static HostAddress? Literal(string host) => IPAddress.TryParse(host, out var address) ? new HostAddress(address, "") : null;
 
-    private sealed class Following : IDisposable
+    private sealed class Subscription : IDisposable
     {
         private readonly HostName[] _names;
         private readonly Action _changed;
         private readonly TemplateRegistry _templates;
         private readonly ITimer? _timer;
 
-        public Following(HostName[] names, Action changed, TemplateRegistry templates, TimeProvider time)
+        public Subscription(HostName[] names, Action changed, TemplateRegistry templates, TimeProvider time)
         {
             (_names, _changed, _templates) = (names, changed, templates);
             templates.Changed += OnReassigned;
             foreach (var name in names)
                 name.Changed += changed;
-            // A name knows itself when it is due; until then this costs next to nothing.
+            // Each name decides whether its lookup is due, so this timer is very cheap.
             if (names.Length > 0)
-                _timer = time.CreateTimer(_ => Renew(), null, TimeSpan.Zero, HostName.Retry);
+                _timer = time.CreateTimer(_ => Renew(), null, TimeSpan.Zero, HostName.RetryInterval);
         }
 
         public void Dispose()

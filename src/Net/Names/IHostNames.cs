@@ -1,7 +1,8 @@
 namespace HaActors.Net.Names;
 
 /// <summary>
-/// Addresses of hosts. One for checks and traffic, so that a verdict is about the machine that takes the sessions. Safe from any thread.
+/// Resolves host names. Health checks and traffic share one instance, so that a check tests the host that receives the sessions.
+/// Thread-safe.
 /// </summary>
 public interface IHostNames
 {
@@ -9,10 +10,10 @@ public interface IHostNames
     /// <param name="host">A name, or an address, which is its own. <c>NAME/2/5</c>: the second server of a template of five.</param>
     HostAddress Find(string host);
 
-    /// <summary>What is known of a host, looked up again if that is due. Waits for the lookup only while there is no address at all.</summary>
+    /// <summary>Returns the state of a host, and starts a lookup if one is due. Waits for the lookup only if no address is known.</summary>
     Task<HostAddress> FindAsync(string host);
 
-    /// <summary>Keeps hosts looked up until the result is disposed of.</summary>
-    /// <param name="changed">Called when something else than before is known of one of them; must return at once.</param>
-    IDisposable Follow(IEnumerable<string> hosts, Action changed);
+    /// <summary>Keeps the hosts resolved until the result is disposed.</summary>
+    /// <param name="changed">Called when the state of a host changes. Must not block.</param>
+    IDisposable Watch(IEnumerable<string> hosts, Action changed);
 }

@@ -7,15 +7,17 @@ internal static unsafe partial class Accounts
 {
     private const int Range = 34;                   // ERANGE
 
-    /// <summary>Id and first group of an account, from wherever this machine has its accounts; null: there is none of that name.</summary>
-    public static (uint User, uint Group)? Find(string name) => Ask(name, getpwnam_r);
+    /// <summary>The user ID and primary group of an account, from any configured account source; null if it does not exist.</summary>
+    public static (uint User, uint Group)? Find(string name) => Lookup(name, getpwnam_r);
 
-    /// <summary>Id of a group; null: there is none of that name.</summary>
-    public static uint? FindGroup(string name) => Ask(name, getgrnam_r)?.First;
+    /// <summary>The ID of a group; null if it does not exist.</summary>
+    public static uint? FindGroup(string name) => Lookup(name, getgrnam_r)?.First;
 
-    /// <summary>The two numbers that follow name and password in struct passwd and struct group, which are the same on glibc and musl; of a group, only the
-    /// first is one.</summary>
-    private static (uint First, uint Second)? Ask(string name, Call call)
+    /// <summary>
+    /// Returns the two numbers after the name and password in struct passwd or struct group, whose layouts are the same on glibc and musl.
+    /// For a group only the first is valid.
+    /// </summary>
+    private static (uint First, uint Second)? Lookup(string name, LookupFunction call)
     {
         var entry = stackalloc byte[128];
         for (var size = 1024; size <= 1024 * 1024; size *= 4)
@@ -34,7 +36,7 @@ internal static unsafe partial class Accounts
         return null;
     }
 
-    private delegate int Call(string name, byte* entry, byte* buffer, nuint size, nint* found);
+    private delegate int LookupFunction(string name, byte* entry, byte* buffer, nuint size, nint* found);
 
     [LibraryImport(FileDescriptor.Libc, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int getgrnam_r(string name, byte* entry, byte* buffer, nuint size, nint* found);

@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace HaActors.Net.Native;
 
-/// <summary>What a thread may do, a bit for each of capabilities(7), numbered as in linux/capability.h.</summary>
+/// <summary>A thread's capabilities(7) as a bit mask, numbered as in linux/capability.h.</summary>
 public static class Capabilities
 {
-    /// <summary>Of the calling thread.</summary>
+    /// <summary>The effective capabilities of the calling thread.</summary>
     public static ulong Effective => In(File.ReadLines("/proc/thread-self/status"));
 
     /// <param name="status">Lines of a /proc status file, proc_pid_status(5).</param>

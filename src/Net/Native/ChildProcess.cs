@@ -5,9 +5,9 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// A program in a session and process group of its own, started without a shell (posix_spawn(3)). What it writes to standard output and error
-/// comes out of one socket; of our descriptors it has no other but one that it may be given. Unlike <see cref="System.Diagnostics.Process"/> it can be ended with all that it started, it
-/// reports the reason for which it could not be started, and reading its output takes no thread.
+/// A program in its own session and process group, started without a shell (posix_spawn(3)). Its standard output and error go to one
+/// socket, and it inherits at most one other descriptor. Unlike <see cref="System.Diagnostics.Process"/>, it can be killed with all its
+/// descendants, reports why it failed to start, and needs no thread to read its output.
 /// </summary>
 internal sealed unsafe partial class ChildProcess : IDisposable
 {
@@ -21,9 +21,9 @@ internal sealed unsafe partial class ChildProcess : IDisposable
     private const int NoReap = 0x0100_0000;         // WNOWAIT
 
     private static readonly ConcurrentDictionary<int, ChildProcess> Running = new();
-    private static readonly PosixSignalRegistration Ends = PosixSignalRegistration.Create((PosixSignal)SigChild, _ => LookAtAll());
+    private static readonly PosixSignalRegistration SigChildRegistration = PosixSignalRegistration.Create((PosixSignal)SigChild, _ => ReapAll());
 
-    private readonly TaskCompletionSource<int> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<int> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private bool _isReaped;
 
@@ -32,26 +32,26 @@ internal sealed unsafe partial class ChildProcess : IDisposable
     /// <summary>Process id, and the id of its group.</summary>
     public int Id { get; }
 
-    /// <summary>What it writes, and what it reads if it is to; ends when the last of its group has closed it.</summary>
+    /// <summary>The program's output and, if connected, its input. The stream ends when the last process of the group closes it.</summary>
     public Socket Output { get; }
 
     /// <summary>Exit code 0-255, or 128 plus the number of the signal that ended it (the convention of shells).</summary>
-    public Task<int> Ended => _ended.Task;
+    public Task<int> Completion => _completion.Task;
 
-    /// <param name="program">Path.</param>
+    /// <param name="program">The path.</param>
     /// <param name="arguments">Without the program's own name.</param>
-    /// <param name="environment">The whole of it, as NAME=VALUE.</param>
-    /// <param name="listens">Whether it reads what is sent to <see cref="Output"/>; else its input is empty.</param>
-    /// <param name="inherited">A descriptor that stays open until it ends, too; negative: none.</param>
-    /// <exception cref="LinuxException">The program cannot be started; the message says why.</exception>
-    public static ChildProcess Start(string program, IEnumerable<string> arguments, IEnumerable<string> environment, bool listens = false, int inherited = -1)
+    /// <param name="environment">The complete environment, as NAME=VALUE.</param>
+    /// <param name="connectInput">Whether the program reads its input from <see cref="Output"/>. Otherwise its input is empty.</param>
+    /// <param name="inherited">A descriptor that the program keeps open until it exits; negative for none.</param>
+    /// <exception cref="LinuxException">The program cannot be started; the message has the reason.</exception>
+    public static ChildProcess Start(string program, IEnumerable<string> arguments, IEnumerable<string> environment, bool connectInput = false, int inherited = -1)
     {
-        GC.KeepAlive(Ends);
-        (var output, var theirs) = SpawnCalls.OutputPair();
+        GC.KeepAlive(SigChildRegistration);
+        (var output, var childEnd) = SpawnCalls.OutputPair();
         int id;
         try
         {
-            id = SpawnCalls.Spawn(program, [program, .. arguments], [.. environment], theirs, listens, inherited);
+            id = SpawnCalls.Spawn(program, [program, .. arguments], [.. environment], childEnd, connectInput, inherited);
         }
         catch
         {
@@ -60,22 +60,22 @@ internal sealed unsafe partial class ChildProcess : IDisposable
         }
         finally
         {
-            FileDescriptor.Close(theirs);
+            FileDescriptor.Close(childEnd);
         }
 
         var child = new ChildProcess(id, output);
         Running[id] = child;
-        // It may have ended before it was listed.
-        child.Look();
+        // It may have exited before it was registered.
+        child.ReapIfExited();
         return child;
     }
 
-    /// <summary>Signals the program and whatever it started that stayed in its group; nothing if all have ended.</summary>
+    /// <summary>Signals the program and the descendants that are still in its group. Does nothing if all have exited.</summary>
     public void SignalGroup(int signal)
     {
         lock (_gate)
         {
-            // A reaped process frees its number for others.
+            // The ID of a reaped process may be reused.
             if (!_isReaped)
                 kill(-Id, signal);
         }
@@ -83,13 +83,13 @@ internal sealed unsafe partial class ChildProcess : IDisposable
 
     public void Dispose() => Output.Dispose();
 
-    private static void LookAtAll()
+    private static void ReapAll()
     {
         foreach (var child in Running.Values)
-            child.Look();
+            child.ReapIfExited();
     }
 
-    private void Look()
+    private void ReapIfExited()
     {
         int code;
         lock (_gate)
@@ -100,7 +100,7 @@ internal sealed unsafe partial class ChildProcess : IDisposable
             if (_isReaped || waitid(ByProcessId, Id, info, Exited | NoHang | NoReap) != 0 || info[0] != SigChild)
                 return;
 
-            // While the dead process is not reaped its number is not given to another, so that this meets only its own.
+            // The ID cannot be reused until the process is reaped, so this reaches only its own group.
             kill(-Id, SigKill);
             int status;
             if (waitpid(Id, &status, 0) != Id)
@@ -111,7 +111,7 @@ internal sealed unsafe partial class ChildProcess : IDisposable
         }
 
         Running.TryRemove(Id, out _);
-        _ended.TrySetResult(code);
+        _completion.TrySetResult(code);
     }
 
     [LibraryImport(FileDescriptor.Libc)]

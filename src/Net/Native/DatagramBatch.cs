@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// Datagrams that are collected and leave in one call, sendmmsg(2): for many small ones the calls cost as much as the sending. Used by one
-/// thread.
+/// Collects datagrams and sends them with one sendmmsg(2) call. For many small datagrams, separate calls would cost as much as the sending.
+/// Not thread-safe.
 /// </summary>
 internal sealed unsafe partial class DatagramBatch : IDisposable
 {
@@ -18,8 +18,8 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
     private readonly Message* _messages;
     private bool _isDisposed;
 
-    /// <param name="capacity">Datagrams at most; the kernel takes 1024 in a call (UIO_MAXIOV).</param>
-    /// <param name="size">Bytes of each at most.</param>
+    /// <param name="capacity">The maximum number of datagrams. The kernel accepts 1024 per call (UIO_MAXIOV).</param>
+    /// <param name="size">The maximum size of each, in bytes.</param>
     public DatagramBatch(int capacity, int size)
     {
         (_capacity, _size) = (capacity, size);
@@ -38,17 +38,17 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
 
     public bool IsFull => Count == _capacity;
 
-    /// <summary>Where the next datagram is written; not if it is full.</summary>
+    /// <summary>The buffer for the next datagram. Invalid if the batch is full.</summary>
     public Span<byte> Next => new(_bytes + ((nint)Count * _size), _size);
 
-    /// <summary>What was written to <see cref="Next"/> belongs to the batch.</summary>
+    /// <summary>Adds the datagram written to <see cref="Next"/>.</summary>
     public void Add(int length) => _vectors[Count++].Length = (nuint)length;
 
     public void Clear() => Count = 0;
 
-    /// <summary>Sends from a datagram on, without waiting.</summary>
-    /// <param name="socket">Connected.</param>
-    /// <returns>How many left; negative: the first did not, and errno says why.</returns>
+    /// <summary>Sends the datagrams from the given index, without blocking.</summary>
+    /// <param name="socket">A connected socket.</param>
+    /// <returns>The number sent, or a negative value with errno set if the first one failed.</returns>
     public int Send(int socket, int first) => sendmmsg(socket, _messages + first, (uint)(Count - first), DoNotWait | NoSignal);
 
     public void Dispose()
@@ -61,7 +61,7 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
         NativeMemory.Free(_messages);
     }
 
-    // A batch takes longer than the garbage collector may be kept waiting.
+    // A batch takes too long to suppress the GC transition.
     [LibraryImport(FileDescriptor.Libc, SetLastError = true)]
     private static partial int sendmmsg(int socket, Message* messages, uint count, int flags);
 
@@ -72,7 +72,7 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
         public nuint Length;
     }
 
-    /// <summary>struct mmsghdr of 64-bit Linux: a struct msghdr and how much of it was sent; but for the vectors all is zero.</summary>
+    /// <summary>struct mmsghdr of 64-bit Linux: a struct msghdr and the bytes sent. All fields except the vectors are zero.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 64)]
     private struct Message
     {

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>How many descriptors this process may have (RLIMIT_NOFILE). The runtime has raised the limit as far as it may at its start.</summary>
+/// <summary>The descriptor limit of this process (RLIMIT_NOFILE). The runtime raises it to the maximum at startup.</summary>
 internal static unsafe partial class DescriptorLimit
 {
     private const int NumberOfFiles = 7;        // RLIMIT_NOFILE, include/uapi/asm-generic/resource.h

@@ -15,13 +15,13 @@ internal enum EpollEvents : uint
     /// <summary>The peer will send no more (TCP: FIN received).</summary>
     ReadHangUp = 0x2000,
 
-    /// <summary>Report a change once, not a state again and again.</summary>
+    /// <summary>Reports changes once instead of reporting the state repeatedly.</summary>
     EdgeTriggered = 1u << 31,
 }
 
 /// <summary>
-/// One epoll instance with room for the events of one wait, epoll(7). Owned by one thread; only <see cref="Dispose"/> frees it.
-/// A token is what the owner wants to get back with an event.
+/// An epoll(7) instance with a buffer for the events of one wait. Owned by one thread, and freed only by <see cref="Dispose"/>. A token is
+/// a value that the owner gets back with each event.
 /// </summary>
 internal sealed unsafe partial class Epoll : IDisposable
 {
@@ -31,19 +31,19 @@ internal sealed unsafe partial class Epoll : IDisposable
     private const int ControlModify = 3;        // EPOLL_CTL_MOD
     private const long NanosecondsPerSecond = 1_000_000_000;
 
-    // struct epoll_event is packed on x86-64 only (EPOLL_PACKED): its 64 bits of data follow the 32 event bits at once there.
+    // struct epoll_event is packed only on x86-64 (EPOLL_PACKED), where the 64-bit data directly follows the 32 event bits.
     private static readonly int DataOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
     private static readonly int EventSize = DataOffset + sizeof(ulong);
 
-    private static readonly bool HasFineWait = FindFineWait();
+    private static readonly bool HasPwait2 = DetectPwait2();
 
     private readonly int _fd;
     private readonly int _capacity;
     private byte* _events;
-    private PollSet? _itself;
+    private PollSet? _fallbackPoll;
 
-    /// <param name="capacity">Most events that one wait returns.</param>
-    /// <exception cref="LinuxException">No descriptor is left.</exception>
+    /// <param name="capacity">The maximum number of events per wait.</param>
+    /// <exception cref="LinuxException">No file descriptor is available.</exception>
     public Epoll(int capacity)
     {
         _fd = LinuxException.Check(epoll_create1(CloseOnExec), "epoll_create1");
@@ -51,8 +51,10 @@ internal sealed unsafe partial class Epoll : IDisposable
         _events = (byte*)NativeMemory.AllocZeroed((nuint)capacity, (nuint)EventSize);
     }
 
-    /// <summary>Whether <see cref="WaitFinely"/> takes one call, epoll_pwait2(2), which came with Linux 5.11 and glibc 2.35, and not two.</summary>
-    public bool IsFine { get; init; } = HasFineWait;
+    /// <summary>
+    /// Whether <see cref="WaitNanoseconds"/> uses one call to epoll_pwait2(2) instead of two calls. Requires Linux 5.11 and glibc 2.35.
+    /// </summary>
+    public bool UsesPwait2 { get; init; } = HasPwait2;
 
     /// <summary>Starts to report events of a descriptor. Closing the descriptor ends it.</summary>
     /// <exception cref="LinuxException">Already added, or the system is out of memory or watches.</exception>
@@ -61,7 +63,7 @@ internal sealed unsafe partial class Epoll : IDisposable
     /// <summary>Replaces the events and the token; a state that already holds is reported again.</summary>
     public void Modify(int fd, EpollEvents events, ulong token) => Control(ControlModify, fd, events, token);
 
-    /// <summary>As <see cref="Add"/>, but false when the system has no room for one more.</summary>
+    /// <summary>Like <see cref="Add"/>, but returns false if the system has no capacity left.</summary>
     public bool TryAdd(int fd, EpollEvents events, ulong token) => TryControl(ControlAdd, fd, events, token);
 
     /// <summary>Stops reporting events of a descriptor that stays open.</summary>
@@ -72,27 +74,27 @@ internal sealed unsafe partial class Epoll : IDisposable
     /// <returns>How many events to read; 0 on a timeout or a signal.</returns>
     public int Wait(int timeoutMilliseconds)
     {
-        // A call that cannot block may hold up the garbage collector; one that can must not.
-        return Count(timeoutMilliseconds == 0
+        // Only a call that cannot block may suppress the GC transition.
+        return CheckEventCount(timeoutMilliseconds == 0
             ? epoll_poll(_fd, _events, _capacity, 0)
             : epoll_wait(_fd, _events, _capacity, timeoutMilliseconds));
     }
 
-    /// <summary>As <see cref="Wait"/>, by a finer clock.</summary>
-    /// <param name="nanoseconds">Negative: without limit.</param>
-    public int WaitFinely(long nanoseconds)
+    /// <summary>Like <see cref="Wait"/>, with a timeout in nanoseconds.</summary>
+    /// <param name="nanoseconds">Negative for no timeout.</param>
+    public int WaitNanoseconds(long nanoseconds)
     {
-        if (!IsFine)
+        if (!UsesPwait2)
         {
-            (_itself ??= new PollSet(_fd)).Wait(nanoseconds);
+            (_fallbackPoll ??= new PollSet(_fd)).Wait(nanoseconds);
             return Wait(0);
         }
 
         var time = stackalloc long[] { nanoseconds / NanosecondsPerSecond, nanoseconds % NanosecondsPerSecond };
-        return Count(epoll_pwait2(_fd, _events, _capacity, nanoseconds < 0 ? null : time, null));
+        return CheckEventCount(epoll_pwait2(_fd, _events, _capacity, nanoseconds < 0 ? null : time, null));
     }
 
-    /// <summary>Lets events gather for some 70 µs, and takes what is there.</summary>
+    /// <summary>Sleeps about 70 µs to let events accumulate, then polls.</summary>
     /// <returns>How many events to read.</returns>
     public int Gather()
     {
@@ -117,7 +119,7 @@ internal sealed unsafe partial class Epoll : IDisposable
         _ = FileDescriptor.Close(_fd);
     }
 
-    private static int Count(int result)
+    private static int CheckEventCount(int result)
     {
         if (result >= 0)
             return result;
@@ -125,8 +127,8 @@ internal sealed unsafe partial class Epoll : IDisposable
         return errno == Errno.Interrupted ? 0 : throw new LinuxException("epoll_wait", errno);
     }
 
-    /// <summary>Older systems do not know the call, and what confines a program may refuse what it does not know.</summary>
-    private static bool FindFineWait()
+    /// <summary>Older systems lack the call, and a sandbox may reject calls that it does not know.</summary>
+    private static bool DetectPwait2()
     {
         try
         {

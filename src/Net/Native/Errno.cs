@@ -1,6 +1,6 @@
 namespace HaActors.Net.Native;
 
-/// <summary>Linux error numbers that the code tells apart: include/uapi/asm-generic/errno-base.h and errno.h.</summary>
+/// <summary>The Linux error numbers that the code distinguishes: include/uapi/asm-generic/errno-base.h and errno.h.</summary>
 internal static class Errno
 {
     public const int NotPermitted = 1;              // EPERM
@@ -22,7 +22,7 @@ internal static class Errno
     public const int NoBufferSpace = 105;           // ENOBUFS
     public const int InProgress = 115;              // EINPROGRESS
 
-    /// <summary>Whether a connection failed for want of something on this machine; the last is a free port (connect(2)).</summary>
+    /// <summary>Whether a connection failed for lack of a local resource. EADDRNOTAVAIL means that no port is free (connect(2)).</summary>
     public static bool IsShortage(int error) =>
         error is TooManyFiles or TooManyFilesInSystem or OutOfMemory or NoBufferSpace or AddressNotAvailable;
 }

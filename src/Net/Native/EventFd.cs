@@ -14,7 +14,7 @@ internal sealed unsafe partial class EventFd : IDisposable
     /// <summary>For <see cref="Epoll.Add"/>, with <see cref="EpollEvents.In"/>; -1 after <see cref="Dispose"/>.</summary>
     public int Fd { get; private set; }
 
-    /// <summary>Makes the descriptor readable. A full counter is one that wakes already, so the result does not matter.</summary>
+    /// <summary>Makes the descriptor readable. The result is ignored, because a full counter is already readable.</summary>
     public void Signal()
     {
         ulong one = 1;
@@ -28,7 +28,7 @@ internal sealed unsafe partial class EventFd : IDisposable
         _ = FileDescriptor.Read(Fd, &count, sizeof(ulong));
     }
 
-    /// <summary>Call it when no thread can signal any more: the number of the descriptor may be somebody else's next.</summary>
+    /// <summary>Call only when no thread can signal any more, because the descriptor number may be reused.</summary>
     public void Dispose()
     {
         if (Fd < 0)

@@ -4,30 +4,30 @@ using Microsoft.Win32.SafeHandles;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// Calls that every descriptor has. They and the other raw calls of this folder return what the kernel returned; errno is then in
-/// <see cref="Marshal.GetLastSystemError"/> until the thread's next call: the runtime keeps it over a garbage collection.
+/// System calls common to all descriptors. Like the other raw calls in this folder they return the kernel's result. errno stays in
+/// <see cref="Marshal.GetLastSystemError"/> until the thread's next call, because the runtime preserves it across a garbage collection.
 /// </summary>
 internal static unsafe partial class FileDescriptor
 {
     /// <summary>The C library; the runtime maps the bare name to the right file on glibc and on musl.</summary>
     public const string Libc = "libc";
 
-    private const int WriteOnly = 0x1;              // O_WRONLY, asm-generic/fcntl.h, as all of these
+    private const int WriteOnly = 0x1;              // O_WRONLY; this and the following are from asm-generic/fcntl.h
     private const int Create = 0x40;                // O_CREAT
     private const int Append = 0x400;               // O_APPEND
     private const int CloseOnExec = 0x80000;        // O_CLOEXEC
-    private const int OfOwnerAndGroup = 0x1A0;      // rw-r-----, less the umask
+    private const int OwnerAndGroupMode = 0x1A0;      // rw-r-----, less the umask
 
     /// <summary>
-    /// A file of which every write goes to its end at that moment, also after somebody else truncated it; made if it is missing, for the owner and
-    /// readers of the group only: a log has the addresses of clients.
-    /// <see cref="FileMode.Append"/> looks for the end once. May take as long as the disk does.
+    /// Opens a file so that every write goes to its current end, even after another process truncates it. <see cref="FileMode.Append"/>
+    /// seeks to the end only once. A missing file is created for the owner and read-only for the group, because logs contain client
+    /// addresses. May block on the disk.
     /// </summary>
     /// <exception cref="IOException">The file cannot be opened; the message has its path and the reason.</exception>
     public static SafeFileHandle OpenToAppend(string path)
     {
         int fd;
-        while ((fd = OpenFile(path, WriteOnly | Create | Append | CloseOnExec, OfOwnerAndGroup)) < 0 && Marshal.GetLastPInvokeError() == Errno.Interrupted)
+        while ((fd = OpenFile(path, WriteOnly | Create | Append | CloseOnExec, OwnerAndGroupMode)) < 0 && Marshal.GetLastPInvokeError() == Errno.Interrupted)
         {
         }
 
@@ -40,15 +40,15 @@ internal static unsafe partial class FileDescriptor
         ? new SafeFileHandle(fd, ownsHandle: true)
         : throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
 
-    /// <summary>Has programs that this process starts not inherit a descriptor, which a library has opened.</summary>
-    public static void KeepFromPrograms(int fd)
+    /// <summary>Prevents child processes from inheriting a descriptor that a library has opened.</summary>
+    public static void SetCloseOnExec(int fd)
     {
         const int setFlags = 2, closeOnExec = 1;    // F_SETFD, FD_CLOEXEC
         _ = fcntl(fd, setFlags, closeOnExec);
     }
 
-    /// <returns>Another descriptor of the same, with this number or a higher one; negative: there is none so high.</returns>
-    public static int CopyFrom(int fd, int lowest)
+    /// <returns>A duplicate with this number or a higher one; negative if none is available.</returns>
+    public static int Duplicate(int fd, int lowest)
     {
         const int copy = 1030;                      // F_DUPFD_CLOEXEC, linux/fcntl.h
         return fcntl(fd, copy, lowest);

@@ -2,13 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>To whom files belong, which .NET does not tell.</summary>
+/// <summary>File ownership, which .NET does not expose.</summary>
 public static unsafe partial class FileOwner
 {
     private const int CurrentFolder = -100;         // AT_FDCWD, linux/fcntl.h
     private const uint UserAndGroup = 0x0008 | 0x0010;      // STATX_UID, STATX_GID, linux/stat.h
 
-    /// <summary>Ids of the owner and the group of a file or folder, links followed; null: there is none, or it cannot be seen.</summary>
+    /// <summary>The owner and group IDs of a file or folder, following links; null if it does not exist or is inaccessible.</summary>
     public static (uint User, uint Group)? Of(string path)
     {
         // struct statx: mask, block size, attributes, links, user, group; 256 bytes in all, on every architecture.
@@ -25,9 +25,9 @@ public static unsafe partial class FileOwner
         return statx(CurrentFolder, path, 0, type, status) == 0 && (status[7] & 0xF000) == socket;
     }
 
-    /// <summary>Gives a file to a group.</summary>
-    /// <returns>False: there is no group of that name.</returns>
-    /// <exception cref="LinuxException">This process may not do that, or there is no such file.</exception>
+    /// <summary>Changes the group of a file.</summary>
+    /// <returns>False if the group does not exist.</returns>
+    /// <exception cref="LinuxException">Permission was denied, or the file does not exist.</exception>
     public static bool SetGroup(string path, string group)
     {
         const uint same = uint.MaxValue;

@@ -5,26 +5,26 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// Receives whole Ethernet frames of one type on one interface, packet(7): the kernel hands it no others, so that a busy interface costs it nothing. They
-/// come through a ring of memory that is shared with the kernel (PACKET_RX_RING), so that a look at it is no system call. One thread at a time. Belongs to
-/// the network namespace of the thread that makes it.
+/// Receives Ethernet frames of one type on one interface, packet(7). The kernel filters out other types, so a busy interface adds no cost.
+/// Frames arrive through a shared memory ring (PACKET_RX_RING), so polling needs no system call. Not thread-safe; bound to the network
+/// namespace of the creating thread.
 /// </summary>
 internal sealed unsafe partial class FrameReader : IDisposable
 {
     private const ushort Family = 17;           // AF_PACKET
     private const int LevelPacket = 263;        // SOL_PACKET, include/linux/socket.h
-    private const int AddMembership = 1;        // PACKET_ADD_MEMBERSHIP, include/uapi/linux/if_packet.h, as all that follow
+    private const int AddMembership = 1;        // PACKET_ADD_MEMBERSHIP; this and the following are from include/uapi/linux/if_packet.h
     private const int ReceiveRing = 5;          // PACKET_RX_RING
     private const int RingVersion = 10;         // PACKET_VERSION
     private const int Version2 = 1;             // TPACKET_V2
-    private const uint OfKernel = 0;            // TP_STATUS_KERNEL
-    private const int MostBefore = 80;          // what precedes a frame in its slot: struct tpacket2_hdr, struct sockaddr_ll and the gaps between them
+    private const uint StatusKernel = 0;            // TP_STATUS_KERNEL
+    private const int MaxSlotHeaderSize = 80;          // struct tpacket2_hdr, struct sockaddr_ll and padding before each frame
     private const int ReadWrite = 3;            // PROT_READ | PROT_WRITE, asm-generic/mman-common.h
     private const int Shared = 1;               // MAP_SHARED, linux/mman.h
     private const long MicrosecondsPerSecond = 1_000_000;
     private const long NanosecondsPerMicrosecond = 1000;
 
-    // When all are taken, the newest frames are dropped.
+    // When the ring is full, new frames are dropped.
     private const int Slots = 1024;
 
     private readonly int _interface;
@@ -34,17 +34,17 @@ internal sealed unsafe partial class FrameReader : IDisposable
     private byte* _ring;
     private int _next;
 
-    /// <param name="size">Longest frame, bytes; more is cut off.</param>
-    /// <exception cref="LinuxException">CAP_NET_RAW is missing, or the interface has gone.</exception>
+    /// <param name="size">The maximum frame length in bytes. Longer frames are truncated.</param>
+    /// <exception cref="LinuxException">CAP_NET_RAW is missing, or the interface no longer exists.</exception>
     public FrameReader(int interfaceIndex, ushort etherType, int size)
     {
         _interface = interfaceIndex;
-        _slotSize = (int)BitOperations.RoundUpToPowerOf2((uint)(MostBefore + size));
+        _slotSize = (int)BitOperations.RoundUpToPowerOf2((uint)(MaxSlotHeaderSize + size));
         _fd = RawSocket.Open(Family, 0);
         _late = new LateClose(_fd);
         try
         {
-            MakeRing();
+            CreateRing();
             var name = new PacketSocket.LinkName { Family = Family, Protocol = BinaryPrimitives.ReverseEndianness(etherType), Interface = interfaceIndex };
             _ = LinuxException.Check(bind(_fd, &name, (uint)sizeof(PacketSocket.LinkName)), "bind(AF_PACKET)");
         }
@@ -57,38 +57,38 @@ internal sealed unsafe partial class FrameReader : IDisposable
 
     private int RingSize => Slots * _slotSize;
 
-    /// <summary>Has the network card take frames to a group address, six bytes.</summary>
-    /// <exception cref="LinuxException">The interface has gone.</exception>
+    /// <summary>Makes the NIC receive frames for a six-byte multicast address.</summary>
+    /// <exception cref="LinuxException">The interface no longer exists.</exception>
     public void Join(ReadOnlySpan<byte> group)
     {
         var membership = new Membership { Interface = _interface, Length = (ushort)group.Length };
         group.CopyTo(new Span<byte>(membership.Address, 8));
-        Set(AddMembership, &membership, sizeof(Membership));
+        SetOption(AddMembership, &membership, sizeof(Membership));
     }
 
-    /// <summary>Has the kernel hand over only frames with this number, in network order, at this place.</summary>
-    /// <exception cref="LinuxException">The kernel refused the filter.</exception>
-    public void Accept(uint offset, ushort value) => SocketFilter.Attach(
-        _fd, [SocketFilter.LoadShort(offset), SocketFilter.SkipIf(value, equal: 0, other: 1), SocketFilter.Take(), SocketFilter.Drop()]);
+    /// <summary>Accepts only frames with this value, in network order, at this offset.</summary>
+    /// <exception cref="LinuxException">The kernel rejected the filter.</exception>
+    public void SetFilter(uint offset, ushort value) => SocketFilter.Attach(
+        _fd, [SocketFilter.LoadShort(offset), SocketFilter.SkipIf(value, equal: 0, other: 1), SocketFilter.Accept(), SocketFilter.Drop()]);
 
     /// <summary>Reads one frame.</summary>
     /// <param name="age">
-    /// How long ago it came, microseconds. The kernel stamps frames by the clock of day, so that a number is wrong, and may be negative, if that was set
-    /// meanwhile: hold it against a clock that never steps.
+    /// Microseconds since it arrived. The kernel uses wall-clock timestamps, so the value is wrong, and may be negative, if the clock was
+    /// set in between. Check it against a monotonic clock.
     /// </param>
-    /// <returns>Its length; 0: none is there.</returns>
+    /// <returns>The frame length, or 0 if none is queued.</returns>
     public int Receive(Span<byte> frame, out long age)
     {
         age = 0;
         if (_ring == null)
             return 0;
         var slot = (Header*)(_ring + (nint)_next * _slotSize);
-        if (Volatile.Read(ref slot->Status) == OfKernel)
+        if (Volatile.Read(ref slot->Status) == StatusKernel)
             return 0;
         var length = Math.Min((int)slot->Length, frame.Length);
         new ReadOnlySpan<byte>((byte*)slot + slot->Start, length).CopyTo(frame);
         age = (DateTime.UtcNow - DateTime.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond - (slot->Seconds * MicrosecondsPerSecond + slot->Nanoseconds / NanosecondsPerMicrosecond);
-        Volatile.Write(ref slot->Status, OfKernel);
+        Volatile.Write(ref slot->Status, StatusKernel);
         _next = (_next + 1) % Slots;
         return length;
     }
@@ -105,21 +105,21 @@ internal sealed unsafe partial class FrameReader : IDisposable
         _fd = -1;
     }
 
-    private void MakeRing()
+    private void CreateRing()
     {
         var version = Version2;
-        Set(RingVersion, &version, sizeof(int));
-        // The kernel wants whole pages that hold whole slots.
+        SetOption(RingVersion, &version, sizeof(int));
+        // The kernel requires whole pages that hold whole slots.
         var block = Math.Max(Environment.SystemPageSize, _slotSize);
         var ring = new Ring { BlockSize = (uint)block, BlockCount = (uint)(RingSize / block), SlotSize = (uint)_slotSize, SlotCount = Slots };
-        Set(ReceiveRing, &ring, sizeof(Ring));
+        SetOption(ReceiveRing, &ring, sizeof(Ring));
         var memory = mmap(null, (nuint)RingSize, ReadWrite, Shared, _fd, 0);
         if (memory == -1)
             throw LinuxException.Last("mmap(AF_PACKET)");
         _ring = (byte*)memory;
     }
 
-    private void Set(int option, void* value, int size) =>
+    private void SetOption(int option, void* value, int size) =>
         _ = LinuxException.Check(setsockopt(_fd, LevelPacket, option, value, (uint)size), "setsockopt(AF_PACKET)");
 
     [LibraryImport(FileDescriptor.Libc, SetLastError = true)]
@@ -143,7 +143,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
         public uint SlotCount;
     }
 
-    /// <summary>struct tpacket2_hdr: whose the slot is, length and place of the frame, when it came.</summary>
+    /// <summary>struct tpacket2_hdr: the slot's owner, and the frame's length, offset and arrival time.</summary>
     [StructLayout(LayoutKind.Explicit)]
     private struct Header
     {

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// Jobs of one thread, in order. It waits for them before all ordinary threads of the machine and does the urgent ones at once, also where processors are busy;
-/// the others take their turn.
+/// An ordered job queue for one thread. The thread waits and runs urgent jobs at real-time priority, so they run immediately even under CPU
+/// load. Other jobs use normal scheduling.
 /// </summary>
 internal sealed class JobQueue : IDisposable
 {
@@ -12,60 +12,60 @@ internal sealed class JobQueue : IDisposable
     private readonly EventFd _wake = new();
     private readonly PollSet _poll;
     private volatile bool _isClosed;
-    private bool _isRaised;
+    private bool _isRealtime;
 
     public JobQueue() => _poll = new PollSet(_wake.Fd);
 
-    /// <summary>Nothing is added any more.</summary>
+    /// <summary>True once no more jobs will be added.</summary>
     public bool IsClosed => _isClosed;
 
-    /// <summary>Nothing is left to do either.</summary>
-    public bool IsOver => _isClosed && _jobs.IsEmpty;
+    /// <summary>True if the queue is closed and empty.</summary>
+    public bool IsCompleted => _isClosed && _jobs.IsEmpty;
 
-    /// <summary>Any thread; never waits.</summary>
+    /// <summary>Thread-safe and non-blocking.</summary>
     public void Add(Action action, bool isUrgent = false)
     {
         _jobs.Enqueue(new Job(action, isUrgent));
         _wake.Signal();
     }
 
-    /// <summary>Ends the thread when it has done what was added.</summary>
+    /// <summary>Lets the thread end after the queued jobs.</summary>
     public void Close()
     {
         _isClosed = true;
         _wake.Signal();
     }
 
-    /// <summary>Does the next job. The thread whose jobs they are.</summary>
-    /// <param name="limit">How long to wait for one; null: without limit.</param>
-    /// <returns>False: none has come.</returns>
-    public bool TryDoNext(TimeSpan? limit)
+    /// <summary>Runs the next job. Call only from the queue's thread.</summary>
+    /// <param name="timeout">How long to wait for a job; null for no timeout.</param>
+    /// <returns>False if no job arrived.</returns>
+    public bool TryRunNext(TimeSpan? timeout)
     {
         if (!_jobs.TryDequeue(out var job))
         {
-            Raise(true);
-            _poll.Wait(_isClosed ? 0 : (long?)limit?.TotalNanoseconds ?? -1);
+            SetRealtime(true);
+            _poll.Wait(_isClosed ? 0 : (long?)timeout?.TotalNanoseconds ?? -1);
             _wake.Drain();
             _ = _jobs.TryDequeue(out job);
         }
 
-        Raise(job.IsUrgent);
+        SetRealtime(job.IsUrgent);
         job.Action?.Invoke();
         return job.Action is not null;
     }
 
-    /// <summary>Call it when nobody can add any more.</summary>
+    /// <summary>Call only when no thread can add jobs any more.</summary>
     public void Dispose() => _wake.Dispose();
 
-    private void Raise(bool isUrgent)
+    private void SetRealtime(bool isUrgent)
     {
-        if (isUrgent == _isRaised)
+        if (isUrgent == _isRealtime)
             return;
-        _isRaised = isUrgent;
+        _isRealtime = isUrgent;
         if (isUrgent)
             _ = RealtimeThread.TrySetFifo(RealtimeThread.UrgentPriority);
         else
-            RealtimeThread.TryFavour();
+            RealtimeThread.TrySetHighPriority();
     }
 
     private readonly record struct Job(Action? Action, bool IsUrgent);

@@ -3,20 +3,22 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// Has the kernel close a socket last when this process dies. It closes one descriptor after the other, and takes some 20 ms for a packet socket: peers,
-/// clients and the crash guard would hear of the death that much later for each. The socket stays open until this is disposed, too.
+/// Makes the kernel close a socket last when this process dies. The kernel closes descriptors one by one and takes about 20 ms per packet
+/// socket, which would delay the detection of the crash by peers, clients and the crash guard. The socket also stays open until this object
+/// is disposed.
 /// </summary>
 /// <remarks>
-/// Linux 6.18 closes from the lowest number up, so a copy has a high one. Linux 7.3 begins with the highest, so another copy lies in a message that is
-/// never read (SCM_RIGHTS, unix(7)): the kernel comes to it only after all descriptors. What cannot be had costs nothing but that time.
+/// Linux 6.18 closes the lowest descriptor first, so one duplicate has a high number. Linux 7.3 starts with the highest, so another
+/// duplicate is in a message that is never read (SCM_RIGHTS, unix(7)), which the kernel frees after all descriptors. If either step fails,
+/// only that delay results.
 /// </remarks>
 internal sealed unsafe partial class LateClose(int fd) : IDisposable
 {
     // Above what a node has open before its first client, and within the usual limit of 1024.
-    private const int High = 900;
+    private const int MinCopyDescriptor = 900;
 
-    private int _copy = FileDescriptor.CopyFrom(fd, High);
-    private int _mailbox = Post(fd);
+    private int _copy = FileDescriptor.Duplicate(fd, MinCopyDescriptor);
+    private int _mailbox = QueueDescriptor(fd);
 
     public void Dispose()
     {
@@ -24,8 +26,8 @@ internal sealed unsafe partial class LateClose(int fd) : IDisposable
         _ = FileDescriptor.Close(Interlocked.Exchange(ref _copy, -1));
     }
 
-    /// <returns>A socket at which the message waits; negative: there is none.</returns>
-    private static int Post(int fd)
+    /// <returns>The socket on which the message is queued; negative on failure.</returns>
+    private static int QueueDescriptor(int fd)
     {
         const int unix = 1, datagram = 2, closeOnExec = 0x80000;    // AF_UNIX, SOCK_DGRAM, SOCK_CLOEXEC
         const int levelSocket = 1, rights = 1;                      // SOL_SOCKET, SCM_RIGHTS

@@ -4,24 +4,24 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// Keeps what the process has mapped in memory, mlock2(2), so that no thread waits for the disk when memory is short. Only what is there
-/// is locked, page by page as it comes to be used (MLOCK_ONFAULT): nothing is read in for it.
+/// Locks the process's mappings in memory with mlock2(2), so that no thread waits for the disk under memory pressure. Pages are locked as
+/// they are first used (MLOCK_ONFAULT); none is read in advance.
 /// </summary>
 internal static unsafe partial class MemoryLock
 {
     private const uint OnFault = 1;                     // MLOCK_ONFAULT, linux/mman.h
-    private const int MostLooks = 5;
+    private const int MaxAttempts = 5;
 
     /// <summary>
-    /// Locks every mapping that can be read: code, stacks, the managed heap as far as it is committed. Reserved ranges are left out, and
-    /// with mlockall(2) they would count as well; so are mappings to come, which could not be made then without CAP_IPC_LOCK. Any thread.
+    /// Locks every readable mapping: code, stacks and the committed managed heap. Unlike mlockall(2), it leaves out reserved ranges, and
+    /// future mappings, which would then fail without CAP_IPC_LOCK. Thread-safe.
     /// </summary>
-    /// <returns>0, or the errno of a mapping that was refused: EPERM or ENOMEM without CAP_IPC_LOCK or a large RLIMIT_MEMLOCK.</returns>
+    /// <returns>0, or the errno of a failed mapping: EPERM or ENOMEM without CAP_IPC_LOCK or a large RLIMIT_MEMLOCK.</returns>
     public static int TryLock()
     {
-        // A mapping that other threads have cut or removed since it was listed is refused too (ENOMEM), but not time and again.
+        // A mapping that another thread shrank or removed after the listing also fails (ENOMEM), but not repeatedly.
         var errno = 0;
-        for (var looks = 0; looks < MostLooks; looks++)
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             errno = 0;
             foreach (var (start, length) in Mappings(File.ReadLines("/proc/self/maps")).ToList())

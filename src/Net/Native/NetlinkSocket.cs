@@ -3,15 +3,15 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// A non-blocking netlink socket, netlink(7); of rtnetlink unless told otherwise. The kernel handles a request inside the send, so its answer can be read right
-/// after it without waiting. One thread at a time. Belongs to the network namespace of the thread that makes it.
+/// A non-blocking netlink(7) socket, rtnetlink by default. The kernel handles a request during the send, so the reply can be read
+/// immediately afterwards. Not thread-safe; bound to the network namespace of the creating thread.
 /// </summary>
 internal sealed unsafe partial class NetlinkSocket : IDisposable
 {
     /// <summary>Group of link changes, RTMGRP_LINK of linux/rtnetlink.h.</summary>
     public const uint LinkGroup = 1;
 
-    /// <summary>Group of IPv4 addresses that come and go, RTMGRP_IPV4_IFADDR of linux/rtnetlink.h.</summary>
+    /// <summary>Group of IPv4 address changes, RTMGRP_IPV4_IFADDR of linux/rtnetlink.h.</summary>
     public const uint AddressGroup = 0x10;
 
     private const int Family = 16;              // AF_NETLINK
@@ -20,7 +20,7 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
     private const int NonBlocking = 0x800;      // SOCK_NONBLOCK
     private const int Route = 0;                // NETLINK_ROUTE
 
-    /// <summary>Questions about sockets, NETLINK_SOCK_DIAG of linux/netlink.h.</summary>
+    /// <summary>Socket queries, NETLINK_SOCK_DIAG of linux/netlink.h.</summary>
     public const int SocketDiagnosis = 4;
 
     /// <summary>Packet filters, NETLINK_NETFILTER of linux/netlink.h.</summary>
@@ -40,8 +40,8 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
         }
     }
 
-    /// <summary>One of rtnetlink.</summary>
-    /// <returns>Null, with errno, if no descriptor is left.</returns>
+    /// <summary>Opens an rtnetlink socket.</summary>
+    /// <returns>Null, with errno, if no file descriptor is available.</returns>
     public static NetlinkSocket? TryOpen(out int errno)
     {
         errno = 0;
@@ -58,13 +58,13 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
 
     public int Fd { get; private set; }
 
-    /// <summary>Whether a descriptor, which may be anything, is a netlink socket of a protocol.</summary>
-    public static bool IsOf(int protocol, int fd)
+    /// <summary>Whether an arbitrary descriptor is a netlink socket of the given protocol.</summary>
+    public static bool HasProtocol(int protocol, int fd)
     {
-        const int level = 1, askProtocol = 38, askFamily = 39;      // SOL_SOCKET, SO_PROTOCOL, SO_DOMAIN: asm-generic/socket.h
-        return Ask(askFamily) == Family && Ask(askProtocol) == protocol;
+        const int level = 1, protocolOption = 38, familyOption = 39;      // SOL_SOCKET, SO_PROTOCOL, SO_DOMAIN: asm-generic/socket.h
+        return GetOption(familyOption) == Family && GetOption(protocolOption) == protocol;
 
-        int Ask(int option)
+        int GetOption(int option)
         {
             int answer, size = sizeof(int);
             return getsockopt(fd, level, option, &answer, &size) == 0 ? answer : -1;
@@ -72,12 +72,12 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
     }
 
     /// <summary>
-    /// Leaves out notices of IPv4 addresses of the host's scope that are there, or there again: each VIP's lifetime is renewed four times a second.
+    /// Drops notifications of added or renewed host-scope IPv4 addresses, because each VIP is renewed four times a second.
     /// </summary>
-    /// <exception cref="LinuxException">The kernel refused the filter.</exception>
-    public void PassOverRenewals()
+    /// <exception cref="LinuxException">The kernel rejected the filter.</exception>
+    public void FilterOutRenewals()
     {
-        const uint type = 4, scope = 19;        // struct nlmsghdr: nlmsg_type; struct ifaddrmsg behind it: ifa_scope
+        const uint type = 4, scope = 19;        // nlmsg_type of struct nlmsghdr; ifa_scope of the struct ifaddrmsg after it
         const uint newAddress = 20, host = 254; // RTM_NEWADDR, RT_SCOPE_HOST: linux/rtnetlink.h
         SocketFilter.Attach(Fd,
         [
@@ -85,7 +85,7 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
             SocketFilter.SkipIf(newAddress, equal: 0, other: 2),
             SocketFilter.LoadByte(scope),
             SocketFilter.SkipIf(host, equal: 1, other: 0),
-            SocketFilter.Take(),
+            SocketFilter.Accept(),
             SocketFilter.Drop(),
         ]);
     }

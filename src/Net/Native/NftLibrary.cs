@@ -3,53 +3,54 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// libnftables(3), the library behind the program nft, with a socket that stays open: what a script gives the flag "owner" belongs to it. Nobody else can
-/// change or remove that, and the kernel removes it when the socket is closed, however the process ends. One thread at a time; the socket
-/// belongs to the network namespace of the thread that makes it.
+/// Wraps libnftables(3), the library behind the nft program, with a socket that stays open. Tables with the "owner" flag belong to that
+/// socket. No other program can change or remove them, and the kernel removes them when the socket closes, however the process ends. Not
+/// thread-safe; the socket belongs to the network namespace of the creating thread.
 /// </summary>
 internal sealed unsafe partial class NftLibrary : IDisposable
 {
     private const string Library = "libnftables.so.1";
 
-    /// <summary>Leaves room for those that other threads open in the same moment.</summary>
-    private const int HighestDescriptor = 960;
+    /// <summary>Leaves room for descriptors that other threads open concurrently.</summary>
+    private const int MaxDescriptor = 960;
 
-    // The library keeps some of its state, such as the names of interfaces, once for the process.
+    // The library keeps some state, such as interface names, per process.
     private static readonly Lock Gate = new();
 
     private nint _context;
 
-    /// <exception cref="LinuxException">No low descriptor is left, or the kernel lacks nftables.</exception>
+    /// <exception cref="LinuxException">No low descriptor is available, or the kernel lacks nftables.</exception>
     public NftLibrary()
     {
         lock (Gate)
         {
-            // Without a socket the library would end the process, and so it would with one above 1023, for which select(2) has no place. The next
-            // descriptor is about as low as this one. It stays as it is from then on, so open this before there are clients.
+            // The library terminates the process if it cannot open a socket, or gets one above 1023, the limit of select(2). This probe
+            // gets about the same descriptor number as the library will. The library keeps its socket, so create this object before clients
+            // connect.
             using (var next = new NetlinkSocket(protocol: NetlinkSocket.Netfilter))
             {
-                if (next.Fd > HighestDescriptor)
+                if (next.Fd > MaxDescriptor)
                     throw new LinuxException("nft_ctx_new", Errno.TooManyFiles);
             }
 
             var others = Sockets().ToHashSet();
             _context = nft_ctx_new(0);      // NFT_CTX_DEFAULT, nftables/libnftables.h
             Descriptor = Sockets().Except(others).DefaultIfEmpty(-1).First();
-            FileDescriptor.KeepFromPrograms(Descriptor);
+            FileDescriptor.SetCloseOnExec(Descriptor);
             _ = nft_ctx_buffer_output(_context);
             _ = nft_ctx_buffer_error(_context);
         }
     }
 
-    /// <summary>The socket: as long as any process has it open, the tables stay. Negative: it is not known.</summary>
+    /// <summary>The socket descriptor, or negative if unknown. The tables exist as long as any process has it open.</summary>
     public int Descriptor { get; }
 
     /// <summary>Whether the library is installed.</summary>
     public static bool IsInstalled { get; } = NativeLibrary.TryLoad(Library, out _);
 
-    /// <summary>Runs a script, which is one transaction of the kernel's.</summary>
-    /// <param name="output">What nft would print, errors included.</param>
-    /// <returns>Whether the kernel took all of it.</returns>
+    /// <summary>Runs a script as one kernel transaction.</summary>
+    /// <param name="output">The output of nft, including errors.</param>
+    /// <returns>True if the transaction succeeded.</returns>
     public bool TryRun(string script, out string output)
     {
         lock (Gate)
@@ -57,9 +58,9 @@ internal sealed unsafe partial class NftLibrary : IDisposable
             output = "nftables is closed";
             if (_context == 0)
                 return false;
-            var isDone = nft_run_cmd_from_buffer(_context, script) == 0;
+            var succeeded = nft_run_cmd_from_buffer(_context, script) == 0;
             output = Text(nft_ctx_get_output_buffer(_context)) + Text(nft_ctx_get_error_buffer(_context));
-            return isDone;
+            return succeeded;
         }
     }
 
@@ -73,8 +74,8 @@ internal sealed unsafe partial class NftLibrary : IDisposable
         }
     }
 
-    /// <summary>The library does not say which one is its own.</summary>
-    private static IEnumerable<int> Sockets() => Enumerable.Range(0, 1024).Where(fd => NetlinkSocket.IsOf(NetlinkSocket.Netfilter, fd));
+    /// <summary>Scans for netfilter sockets, because the library does not expose its own.</summary>
+    private static IEnumerable<int> Sockets() => Enumerable.Range(0, 1024).Where(fd => NetlinkSocket.HasProtocol(NetlinkSocket.Netfilter, fd));
 
     private static string Text(nint buffer) => Marshal.PtrToStringUTF8(buffer) ?? "";
 

@@ -3,32 +3,32 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>What a TLS call came to; SSL_get_error(3).</summary>
+/// <summary>The result of a TLS call; see SSL_get_error(3).</summary>
 internal enum TlsResult
 {
-    /// <summary>Bytes went through, or the handshake is complete.</summary>
+    /// <summary>Data was transferred, or the handshake is complete.</summary>
     Done,
 
-    /// <summary>The other side has to send first.</summary>
+    /// <summary>The call needs more data from the peer.</summary>
     WantsRead,
 
-    /// <summary>The socket has to take bytes first.</summary>
+    /// <summary>The call needs the socket to become writable.</summary>
     WantsWrite,
 
-    /// <summary>The other side has said that it will send no more (close_notify).</summary>
+    /// <summary>The peer sent close_notify.</summary>
     Ended,
 
-    /// <summary>The connection or the protocol broke; nothing more can be done with it.</summary>
+    /// <summary>A fatal connection or protocol error occurred.</summary>
     Broken,
 }
 
 /// <summary>
-/// TLS by OpenSSL 3 on non-blocking sockets: .NET's own SslStream needs a task and buffers for each connection. A pointer to a connection
-/// (SSL) belongs to one thread; one to a context (SSL_CTX) may be used by all. No call blocks.
+/// TLS with OpenSSL 3 on non-blocking sockets. .NET's SslStream would need a task and buffers for each connection. A connection (SSL)
+/// belongs to one thread, and a context (SSL_CTX) may be shared. No call blocks.
 /// </summary>
 /// <remarks>
-/// What is called for payload is not inlined: the runtime prepares a method for a native call at its beginning, also where it then takes the way of
-/// connections without TLS.
+/// Methods on the data path are not inlined. The runtime sets up a native call frame on method entry, which would also slow the path
+/// without TLS.
 /// </remarks>
 internal static unsafe partial class OpenSsl
 {
@@ -43,21 +43,21 @@ internal static unsafe partial class OpenSsl
     private const int SetReadAhead = 41;            // SSL_CTRL_SET_READ_AHEAD
     private const int SetSessionCacheMode = 44;     // SSL_CTRL_SET_SESS_CACHE_MODE
     private const int SetServerName = 55;           // SSL_CTRL_SET_TLSEXT_HOSTNAME
-    private const int SetLowestVersion = 123;       // SSL_CTRL_SET_MIN_PROTO_VERSION
+    private const int SetMinProtoVersion = 123;       // SSL_CTRL_SET_MIN_PROTO_VERSION
     private const int PartialWrite = 1, MovingWriteBuffer = 2, ReleaseBuffers = 0x10;     // SSL_MODE_*
     private const int PemFile = 1;                  // SSL_FILETYPE_PEM
 
-    /// <summary>SSL_OP_NO_RENEGOTIATION: a client may not make the server work again and again.</summary>
+    /// <summary>SSL_OP_NO_RENEGOTIATION: a client cannot force repeated handshakes.</summary>
     public const ulong NoRenegotiation = 1ul << 30;
 
-    /// <summary>SSL_OP_IGNORE_UNEXPECTED_EOF: an end without close_notify, as many clients have it, is an end.</summary>
+    /// <summary>SSL_OP_IGNORE_UNEXPECTED_EOF: treats a close without close_notify, which many clients do, as a normal close.</summary>
     public const ulong TolerateTruncation = 1ul << 7;
 
     /// <summary>SSL_VERIFY_PEER, and with SSL_VERIFY_FAIL_IF_NO_PEER_CERT.</summary>
     public const int VerifyPeer = 1, VerifyRequired = 3;
 
     [ThreadStatic]
-    private static ulong _lastError;     // of this thread's last call that broke; 0: the socket's end
+    private static ulong _lastError;     // from this thread's last failed call; 0 if the socket closed
 
     public static nint NewContext(bool server)
     {
@@ -65,7 +65,7 @@ internal static unsafe partial class OpenSsl
         if (context == 0)
             throw new OutOfMemoryException("OpenSSL could not make a context");
         _ = SSL_CTX_ctrl(context, SetMode, PartialWrite | MovingWriteBuffer | ReleaseBuffers, null);
-        // One system call for all records that have come, instead of two for each. Whoever reads has to go on until there is nothing more.
+        // Reads all available records with one system call instead of two per record. Callers must keep reading until no data is left.
         _ = SSL_CTX_ctrl(context, SetReadAhead, 1, null);
         return context;
     }
@@ -73,12 +73,12 @@ internal static unsafe partial class OpenSsl
     public static void SetOptions(nint context, ulong options) => _ = SSL_CTX_set_options(context, options);
 
     /// <param name="version">As on the wire: 0x0303 for TLS 1.2, 0x0304 for 1.3.</param>
-    public static void SetMinimumVersion(nint context, int version) => _ = SSL_CTX_ctrl(context, SetLowestVersion, version, null);
+    public static void SetMinimumVersion(nint context, int version) => _ = SSL_CTX_ctrl(context, SetMinProtoVersion, version, null);
 
-    /// <summary>Sessions are kept in tickets by the client, not here.</summary>
-    public static void KeepNoSessions(nint context) => _ = SSL_CTX_ctrl(context, SetSessionCacheMode, 0, null);
+    /// <summary>Sessions are stored in tickets held by the client instead.</summary>
+    public static void DisableSessionCache(nint context) => _ = SSL_CTX_ctrl(context, SetSessionCacheMode, 0, null);
 
-    /// <returns>Null: loaded; else OpenSSL's reason.</returns>
+    /// <returns>Null on success, otherwise OpenSSL's reason.</returns>
     public static string? UseCertificate(nint context, string chainFile, string keyFile)
     {
         ERR_clear_error();
@@ -88,17 +88,17 @@ internal static unsafe partial class OpenSsl
             : null;
     }
 
-    /// <summary>Whom to trust.</summary>
-    /// <param name="file">PEM file; null: the system's authorities.</param>
-    /// <param name="namesThem">Whether clients are told whose certificates are wanted.</param>
-    public static string? TrustAuthorities(nint context, string? file, bool namesThem)
+    /// <summary>Loads the trusted CAs.</summary>
+    /// <param name="file">A PEM file; null for the system's CAs.</param>
+    /// <param name="sendCaNames">Whether to send the CA names to clients in the certificate request.</param>
+    public static string? LoadTrustedCas(nint context, string? file, bool sendCaNames)
     {
         ERR_clear_error();
         if (file is null)
             return SSL_CTX_set_default_verify_paths(context) == 1 ? null : Reason();
         if (SSL_CTX_load_verify_locations(context, file, null) != 1)
             return Reason();
-        if (namesThem)
+        if (sendCaNames)
             SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(file));
         return null;
     }
@@ -120,13 +120,13 @@ internal static unsafe partial class OpenSsl
 
     public static void FreeContext(nint context) => SSL_CTX_free(context);
 
-    /// <summary>A connection over a connected socket; 0: no memory.</summary>
+    /// <summary>Creates a server-side TLS connection on a connected socket. Returns 0 if out of memory.</summary>
     public static nint Accept(nint context, int fd) => New(context, fd, server: true);
 
-    /// <summary>As <see cref="Accept"/>, for the side that connects.</summary>
-    /// <param name="serverName">What is asked for (SNI); null: nothing.</param>
-    /// <param name="verifiedName">What the certificate must be for; null: anything.</param>
-    /// <param name="session">To resume, if the server agrees; 0: none.</param>
+    /// <summary>Like <see cref="Accept"/>, for the client side.</summary>
+    /// <param name="serverName">The SNI name; null for none.</param>
+    /// <param name="verifiedName">The name that the certificate must match; null for any.</param>
+    /// <param name="session">A session to resume if the server agrees; 0 for none.</param>
     public static nint Connect(nint context, int fd, string? serverName, string? verifiedName, nint session)
     {
         var connection = New(context, fd, server: false);
@@ -149,7 +149,9 @@ internal static unsafe partial class OpenSsl
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static void Free(nint connection) => SSL_free(connection);
 
-    /// <summary>The session of a connection, if it can be resumed: the caller must free it; else 0. The connection cannot be used any more.</summary>
+    /// <summary>
+    /// Returns the connection's session if it is resumable, otherwise 0. The caller must free it. The connection cannot be used afterwards.
+    /// </summary>
     public static nint TakeSession(nint connection)
     {
         var session = SSL_get1_session(connection);
@@ -161,7 +163,7 @@ internal static unsafe partial class OpenSsl
             return 0;
         }
 
-        // One that ends without close_notify would take its session along (SSL_clear(3)).
+        // Closing without close_notify would invalidate the session (SSL_clear(3)).
         const int sentAndReceived = 3;      // SSL_SENT_SHUTDOWN | SSL_RECEIVED_SHUTDOWN
         SSL_set_shutdown(connection, sentAndReceived);
         return session;
@@ -169,19 +171,18 @@ internal static unsafe partial class OpenSsl
 
     public static void FreeSession(nint session) => SSL_SESSION_free(session);
 
-    /// <summary>Whether the handshake has come to its end.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static bool IsComplete(nint connection) => SSL_is_init_finished(connection) == 1;
+    public static bool IsHandshakeComplete(nint connection) => SSL_is_init_finished(connection) == 1;
 
-    /// <summary>Whether this thread's last call that broke did so by what was said, and not by the connection's end.</summary>
-    public static bool HasFault => _lastError != 0;
+    /// <summary>Whether this thread's last failed call was a TLS protocol error rather than a closed connection.</summary>
+    public static bool HasProtocolError => _lastError != 0;
 
-    /// <summary>What broke a handshake, in OpenSSL's words; to be asked right after it.</summary>
-    public static string FaultOf(nint connection)
+    /// <summary>OpenSSL's description of a failed handshake. Call it immediately after the failure.</summary>
+    public static string DescribeHandshakeError(nint connection)
     {
-        var verdict = SSL_get_verify_result(connection);
-        if (verdict != 0)
-            return $"certificate verify failed: {Marshal.PtrToStringUTF8(X509_verify_cert_error_string(verdict))}";
+        var verifyResult = SSL_get_verify_result(connection);
+        if (verifyResult != 0)
+            return $"certificate verify failed: {Marshal.PtrToStringUTF8(X509_verify_cert_error_string(verifyResult))}";
         return _lastError == 0 ? "the connection ended" : Marshal.PtrToStringUTF8(ERR_reason_error_string(_lastError)) ?? "unknown error";
     }
 
@@ -194,8 +195,8 @@ internal static unsafe partial class OpenSsl
         return new ReadOnlySpan<byte>(protocol, (int)length);
     }
 
-    /// <summary>What a client offers by ALPN.</summary>
-    /// <param name="protocols">Each with its length before it.</param>
+    /// <summary>Sets the ALPN protocols that a client offers.</summary>
+    /// <param name="protocols">Length-prefixed protocol names.</param>
     public static void OfferProtocols(nint context, ReadOnlySpan<byte> protocols)
     {
         fixed (byte* start = protocols)
@@ -212,10 +213,10 @@ internal static unsafe partial class OpenSsl
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static TlsResult Read(nint connection, byte* buffer, int size, out int got)
+    public static TlsResult Read(nint connection, byte* buffer, int size, out int received)
     {
-        got = SSL_read(connection, buffer, size);
-        return got > 0 ? TlsResult.Done : Failure(connection, got);
+        received = SSL_read(connection, buffer, size);
+        return received > 0 ? TlsResult.Done : Failure(connection, received);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -225,9 +226,9 @@ internal static unsafe partial class OpenSsl
         return sent > 0 ? TlsResult.Done : Failure(connection, sent);
     }
 
-    /// <summary>Sends close_notify, if there is room for it.</summary>
+    /// <summary>Sends close_notify if the socket buffer has room.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static void EndSending(nint connection)
+    public static void SendCloseNotify(nint connection)
     {
         if (SSL_shutdown(connection) < 0)
             ERR_clear_error();
@@ -251,7 +252,7 @@ internal static unsafe partial class OpenSsl
         return connection;
     }
 
-    // The thread's queue of errors must be empty before the next call, or that one would be misread (SSL_get_error(3)).
+    // The thread's error queue must be empty before the next call, or its result would be misread (SSL_get_error(3)).
     private static TlsResult Failure(nint connection, int result)
     {
         switch (SSL_get_error(connection, result))

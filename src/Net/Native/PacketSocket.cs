@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// Sends whole Ethernet frames on one interface, packet(7); receives nothing. One thread at a time. Belongs to the network namespace of the
-/// thread that makes it.
+/// A send-only packet(7) socket for Ethernet frames on one interface. Not thread-safe; bound to the network namespace of the creating
+/// thread.
 /// </summary>
 internal sealed unsafe partial class PacketSocket : IDisposable
 {
@@ -24,23 +24,23 @@ internal sealed unsafe partial class PacketSocket : IDisposable
         var name = new LinkName { Family = Family, Interface = interfaceIndex };
         if (bind(_fd, &name, (uint)sizeof(LinkName)) >= 0)
             return;
-        var refused = LinuxException.Last("bind(AF_PACKET)");
+        var error = LinuxException.Last("bind(AF_PACKET)");
         Dispose();
-        throw refused;
+        throw error;
     }
 
     /// <summary>
-    /// Spares another packet socket of this machine what leaves on its interface: a copy of each frame of the payload, and its own frames, sent by
-    /// another socket. Kernels before 4.20 cannot do it.
+    /// Stops another packet socket from receiving the interface's outgoing frames: copies of all payload traffic, and our own frames sent
+    /// through a different socket. Requires Linux 4.20.
     /// </summary>
-    public static void IgnoreWhatLeaves(int fd)
+    public static void IgnoreOutgoingFrames(int fd)
     {
         var on = 1;
         _ = setsockopt(fd, LevelPacket, IgnoreOutgoing, &on, sizeof(int));
     }
 
-    /// <summary>Sends one frame; never waits.</summary>
-    /// <returns>False if the system did not take it: the interface is down, or its queue is full.</returns>
+    /// <summary>Sends one frame without blocking.</summary>
+    /// <returns>False if the interface is down or its queue is full.</returns>
     public bool Send(ReadOnlySpan<byte> frame)
     {
         fixed (byte* data = frame)
@@ -62,7 +62,7 @@ internal sealed unsafe partial class PacketSocket : IDisposable
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int setsockopt(int fd, int level, int option, void* value, uint size);
 
-    // Goes down to the driver, so the garbage collector must not wait for it.
+    // The call runs the driver, so it must not suppress the GC transition.
     [LibraryImport(FileDescriptor.Libc)]
     private static partial nint send(int fd, void* data, nuint length, int flags);
 

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>What a TLS connection says of its client, for those behind the proxy.</summary>
+/// <summary>Reads details of a client's TLS connection, to pass on to backend servers.</summary>
 internal static unsafe partial class PeerCertificate
 {
     private const string Library = "libssl.so.3";
@@ -12,23 +12,23 @@ internal static unsafe partial class PeerCertificate
     /// <summary>Such as <c>TLSv1.3</c>.</summary>
     public static ReadOnlySpan<byte> Protocol(nint connection) => MemoryMarshal.CreateReadOnlySpanFromNullTerminated(SSL_get_version(connection));
 
-    /// <summary>Whether the client showed its certificate on an earlier connection only.</summary>
-    public static bool IsOfEarlierOne(nint connection) => SSL_session_reused(connection) == 1;
+    /// <summary>True if the session was resumed, so the client presented its certificate only on an earlier connection.</summary>
+    public static bool IsSessionResumed(nint connection) => SSL_session_reused(connection) == 1;
 
-    /// <summary>What came of the certificate's check; 0: it is good.</summary>
-    public static int Verdict(nint connection) => (int)SSL_get_verify_result(connection);
+    /// <summary>The result of certificate verification; 0 means success.</summary>
+    public static int VerifyResult(nint connection) => (int)SSL_get_verify_result(connection);
 
-    /// <summary>Reads the name in the certificate.</summary>
-    /// <param name="into">Has room for a zero behind it.</param>
-    /// <returns>Its bytes; null: there is no certificate.</returns>
-    public static int? Name(nint connection, Span<byte> into)
+    /// <summary>Reads the certificate's common name.</summary>
+    /// <param name="destination">Must have room for a terminating zero.</param>
+    /// <returns>The length in bytes; null if there is no certificate.</returns>
+    public static int? Name(nint connection, Span<byte> destination)
     {
         var certificate = SSL_get1_peer_certificate(connection);
         if (certificate == 0)
             return null;
-        fixed (byte* start = into)
+        fixed (byte* start = destination)
         {
-            var length = X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), CommonName, start, into.Length);
+            var length = X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), CommonName, start, destination.Length);
             X509_free(certificate);
             return Math.Max(length, 0);
         }

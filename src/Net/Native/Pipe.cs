@@ -23,8 +23,8 @@ internal sealed unsafe partial class Pipe : IDisposable
     /// <summary>Bytes in the pipe.</summary>
     public int Length { get; private set; }
 
-    /// <summary>A new pipe, or null if no descriptors are left.</summary>
-    /// <param name="capacityBytes">Wished for; an unprivileged user over /proc/sys/fs/pipe-user-pages-soft gets less.</param>
+    /// <summary>Creates a pipe, or returns null if no file descriptor is available.</summary>
+    /// <param name="capacityBytes">The requested capacity. An unprivileged user above /proc/sys/fs/pipe-user-pages-soft gets less.</param>
     public static Pipe? TryCreate(int capacityBytes)
     {
         var ends = stackalloc int[2];
@@ -36,9 +36,9 @@ internal sealed unsafe partial class Pipe : IDisposable
 
     /// <summary>Moves what a socket has received into the pipe, which must be empty; results as recv(2).</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]     // as in OpenSsl.cs
-    public int Fill(int socket, int most)
+    public int Fill(int socket, int maxBytes)
     {
-        var moved = (int)splice(socket, null, _writeFd, null, (nuint)most, MovePages | DoNotBlock);
+        var moved = (int)splice(socket, null, _writeFd, null, (nuint)maxBytes, MovePages | DoNotBlock);
         if (moved > 0)
             Length += moved;
         return moved;
@@ -46,7 +46,7 @@ internal sealed unsafe partial class Pipe : IDisposable
 
     /// <summary>Moves what the pipe holds into a socket; results as send(2).</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]     // as in OpenSsl.cs
-    public int Empty(int socket)
+    public int Drain(int socket)
     {
         var moved = (int)splice(_readFd, null, socket, null, (nuint)Length, MovePages | DoNotBlock);
         if (moved > 0)

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// Looks at many descriptors at once without waiting, poll(2): cheaper than to add each to an epoll when most are ready already.
-/// Used by one thread.
+/// Polls many descriptors without blocking, poll(2). This is cheaper than adding each to an epoll when most are already ready. Not
+/// thread-safe.
 /// </summary>
 internal sealed unsafe partial class PollBatch(int capacity) : IDisposable
 {
@@ -12,20 +12,20 @@ internal sealed unsafe partial class PollBatch(int capacity) : IDisposable
 
     private Entry* _entries = (Entry*)NativeMemory.AllocZeroed((nuint)capacity, (nuint)sizeof(Entry));
 
-    /// <summary>Has the next look ask whether the descriptor is writable or in error.</summary>
+    /// <summary>Sets an entry to be polled for writability or errors.</summary>
     public void Set(int index, int fd) => _entries[index] = new Entry { Fd = fd, Events = Writable };
 
-    /// <summary>Looks at the first ones.</summary>
-    public void Look(int count)
+    /// <summary>Polls the given number of entries.</summary>
+    public void Poll(int count)
     {
-        // What it finds stands in the entries; an interrupted or failed look has found nothing.
+        // The results are in the entries. An interrupted or failed poll reports no events.
         if (poll(_entries, (nuint)count, 0) >= 0)
             return;
         for (var i = 0; i < count; i++)
             _entries[i].Result = 0;
     }
 
-    /// <summary>What the last look found; none: not yet.</summary>
+    /// <summary>The events from the last poll; none if the descriptor was not ready.</summary>
     public EpollEvents EventsOf(int index) => (EpollEvents)(ushort)_entries[index].Result;
 
     public void Dispose()

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>A few descriptors to wait on for reading, with a limit in nanoseconds: ppoll(2). One thread.</summary>
+/// <summary>Waits for a few descriptors to become readable, with a timeout in nanoseconds: ppoll(2). Not thread-safe.</summary>
 internal sealed unsafe partial class PollSet
 {
     private const short Readable = 1;           // POLLIN, asm-generic/poll.h
@@ -17,8 +17,8 @@ internal sealed unsafe partial class PollSet
             _entries[i] = new Entry { Fd = descriptors[i], Events = Readable };
     }
 
-    /// <summary>Waits until one is readable, the time has passed or a signal came.</summary>
-    /// <param name="nanoseconds">At most; negative: without limit.</param>
+    /// <summary>Waits until a descriptor is readable, the timeout expires or a signal arrives.</summary>
+    /// <param name="nanoseconds">Negative for no timeout.</param>
     public void Wait(long nanoseconds)
     {
         var time = new Time { Seconds = nanoseconds / NanosecondsPerSecond, Nanoseconds = nanoseconds % NanosecondsPerSecond };

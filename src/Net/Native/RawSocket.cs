@@ -4,9 +4,9 @@ using System.Text;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// A raw socket of one IP protocol on one interface, raw(7) and ipv6(7): sends packets whose headers the caller wrote, by the system's
-/// routes and neighbour table. What it receives is never read; while it is open the system does not refuse such packets by ICMP. One
-/// thread at a time. Belongs to the network namespace of the thread that makes it.
+/// A raw socket for one IP protocol on one interface, raw(7) and ipv6(7). It sends packets with caller-written headers, using the kernel's
+/// routes and neighbour table. It is never read, but while it is open the kernel does not reject such packets with ICMP. Not thread-safe;
+/// bound to the network namespace of the creating thread.
 /// </summary>
 internal sealed unsafe partial class RawSocket : IDisposable
 {
@@ -32,12 +32,12 @@ internal sealed unsafe partial class RawSocket : IDisposable
         try
         {
             var one = 1;
-            var smallest = 0;   // the kernel makes it its minimum
-            Set(_fd, v6 ? LevelIPv6 : LevelIPv4, v6 ? HeaderIncludedIPv6 : HeaderIncludedIPv4, &one, sizeof(int));
-            Set(_fd, LevelSocket, ReceiveBuffer, &smallest, sizeof(int));
+            var smallest = 0;   // the kernel raises it to its minimum
+            SetOption(_fd, v6 ? LevelIPv6 : LevelIPv4, v6 ? HeaderIncludedIPv6 : HeaderIncludedIPv4, &one, sizeof(int));
+            SetOption(_fd, LevelSocket, ReceiveBuffer, &smallest, sizeof(int));
             var name = Encoding.UTF8.GetBytes(interfaceName + '\0');
             fixed (byte* device = name)
-                Set(_fd, LevelSocket, BindToDevice, device, name.Length);
+                SetOption(_fd, LevelSocket, BindToDevice, device, name.Length);
         }
         catch (LinuxException)
         {
@@ -47,18 +47,18 @@ internal sealed unsafe partial class RawSocket : IDisposable
     }
 
     /// <summary>
-    /// A raw socket that never waits and whose packets pass by those that wait for a full link: adverts that queue behind payload make others
-    /// take this node for dead.
+    /// Opens a non-blocking raw socket whose packets bypass the queue of a saturated link. Adverts delayed by payload traffic would make
+    /// peers declare this node dead.
     /// </summary>
-    /// <param name="family">Of addresses, or of packets.</param>
-    /// <exception cref="LinuxException">CAP_NET_RAW or CAP_NET_ADMIN is missing, or the system does not have this family.</exception>
+    /// <param name="family">An address family or AF_PACKET.</param>
+    /// <exception cref="LinuxException">CAP_NET_RAW or CAP_NET_ADMIN is missing, or the system does not support this family.</exception>
     public static int Open(ushort family, int protocol)
     {
         var fd = LinuxException.Check(socket(family, Raw | NonBlocking | CloseOnExec, protocol), "socket(SOCK_RAW)");
         try
         {
             var control = Control;
-            Set(fd, LevelSocket, QueuePriority, &control, sizeof(int));
+            SetOption(fd, LevelSocket, QueuePriority, &control, sizeof(int));
             return fd;
         }
         catch (LinuxException)
@@ -68,9 +68,9 @@ internal sealed unsafe partial class RawSocket : IDisposable
         }
     }
 
-    /// <summary>Sends one packet, IP header included; never waits. While the neighbour is being asked for, the kernel keeps the packet.</summary>
+    /// <summary>Sends one packet, including its IP header, without blocking. The kernel queues it during neighbour resolution.</summary>
     /// <param name="destination">4 or 16 bytes in network order.</param>
-    /// <returns>False if the system did not take it: there is no route, or its queue is full.</returns>
+    /// <returns>False if there is no route or the queue is full.</returns>
     public bool Send(ReadOnlySpan<byte> packet, ReadOnlySpan<byte> destination)
     {
         var name = new SocketName(destination, 0);
@@ -86,7 +86,7 @@ internal sealed unsafe partial class RawSocket : IDisposable
         _fd = -1;
     }
 
-    private static void Set(int fd, int level, int option, void* value, int size) =>
+    private static void SetOption(int fd, int level, int option, void* value, int size) =>
         _ = LinuxException.Check(setsockopt(fd, level, option, value, (uint)size), "setsockopt(SOCK_RAW)");
 
     [LibraryImport(FileDescriptor.Libc)]
@@ -95,7 +95,7 @@ internal sealed unsafe partial class RawSocket : IDisposable
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int setsockopt(int fd, int level, int option, void* value, uint size);
 
-    // Goes down to the driver, so the garbage collector must not wait for it.
+    // The call runs the driver, so it must not suppress the GC transition.
     [LibraryImport(FileDescriptor.Libc)]
     private static partial nint sendto(int fd, void* data, nuint length, int flags, void* name, uint size);
 }

@@ -2,22 +2,22 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>Filters of classic BPF (include/uapi/linux/filter.h), by which the kernel drops what a socket is not to get.</summary>
+/// <summary>Builds classic BPF filters (include/uapi/linux/filter.h), with which the kernel drops unwanted packets for a socket.</summary>
 internal static unsafe partial class SocketFilter
 {
     private const int LevelSocket = 1;          // SOL_SOCKET, include/uapi/asm-generic/socket.h
     private const int AttachFilter = 26;        // SO_ATTACH_FILTER
 
-    /// <summary>Loads the byte at a place.</summary>
+    /// <summary>Loads the byte at an offset.</summary>
     public static Instruction LoadByte(uint offset) => new() { Code = 0x30, Value = offset };
 
     /// <summary>Loads two bytes, in network order.</summary>
     public static Instruction LoadShort(uint offset) => new() { Code = 0x28, Value = offset };
 
-    /// <summary>Passes over instructions by whether what was loaded is a value.</summary>
+    /// <summary>Skips a number of instructions, depending on whether the loaded value equals the given one.</summary>
     public static Instruction SkipIf(uint value, byte equal, byte other) => new() { Code = 0x15, IfTrue = equal, IfFalse = other, Value = value };
 
-    public static Instruction Take() => new() { Code = 0x06, Value = uint.MaxValue };
+    public static Instruction Accept() => new() { Code = 0x06, Value = uint.MaxValue };
 
     public static Instruction Drop() => new() { Code = 0x06 };
 

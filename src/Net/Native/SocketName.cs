@@ -7,7 +7,7 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>An IPv4 or IPv6 endpoint as the kernel takes it: sockaddr_in, sockaddr_in6 (include/uapi/linux/in.h, in6.h).</summary>
+/// <summary>An IPv4 or IPv6 endpoint in kernel format: sockaddr_in or sockaddr_in6 (include/uapi/linux/in.h, in6.h).</summary>
 internal unsafe struct SocketName
 {
     public const ushort FamilyIPv4 = 2;     // AF_INET
@@ -30,7 +30,7 @@ internal unsafe struct SocketName
             BitConverter.TryWriteBytes(name, isIPv6 ? FamilyIPv6 : FamilyIPv4);
             BinaryPrimitives.WriteUInt16BigEndian(name[2..], (ushort)endpoint.Port);
             endpoint.Address.TryWriteBytes(name[(isIPv6 ? 8 : 4)..], out _);
-            // The scope of a link-local address is in host byte order, unlike all before it.
+            // The scope of a link-local address is in host byte order, unlike the port and address.
             if (isIPv6)
                 BitConverter.TryWriteBytes(name[24..], (uint)endpoint.Address.ScopeId);
         }
@@ -52,12 +52,14 @@ internal unsafe struct SocketName
     /// <summary><see cref="FamilyIPv4"/>, <see cref="FamilyIPv6"/>, or 0: nothing.</summary>
     public readonly ushort Family => Unsafe.ReadUnaligned<ushort>(in _bytes[0]);
 
-    /// <summary>Bytes of the structure that count.</summary>
+    /// <summary>The size of the structure for its family, in bytes.</summary>
     public readonly int Length => Family == FamilyIPv6 ? SizeIPv6 : SizeIPv4;
 
     public readonly int Port => BinaryPrimitives.ReadUInt16BigEndian(All[2..]);
 
-    /// <summary>The address without port and scope, in network order; 4 bytes also for an IPv4 address in an IPv6 one (RFC 4291 section 2.5.5.2).</summary>
+    /// <summary>
+    /// The address in network order, without port and scope. An IPv4-mapped IPv6 address yields 4 bytes (RFC 4291 section 2.5.5.2).
+    /// </summary>
     [UnscopedRef]
     public readonly ReadOnlySpan<byte> AddressBytes
     {

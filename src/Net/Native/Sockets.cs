@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// TCP sockets, all non-blocking and close-on-exec. Calls that move payload or end a session keep the garbage collector waiting for the
-/// few microseconds that they take, which saves the transition; none of them can block.
+/// TCP socket calls. All sockets are non-blocking and close-on-exec. Calls that move data or end a session cannot block and take a few
+/// microseconds, so they suppress the GC transition.
 /// </summary>
 internal static unsafe partial class Sockets
 {
@@ -41,7 +41,7 @@ internal static unsafe partial class Sockets
     // The kernel lowers it to net.core.somaxconn.
     private const int Backlog = ushort.MaxValue;
 
-    /// <summary>A new TCP socket; negative: errno says why.</summary>
+    /// <summary>Opens a TCP socket. Returns a negative value and sets errno on failure.</summary>
     public static int Open(ushort family) => socket(family, Stream | NonBlocking | CloseOnExec, 0);
 
     /// <summary>Starts to connect. Usually fails with <see cref="Errno.InProgress"/>, then becomes writable or in error.</summary>
@@ -51,16 +51,18 @@ internal static unsafe partial class Sockets
             return connect(fd, address, (uint)name.Length);
     }
 
-    /// <summary>Ends a connection with RST, or gives up connecting, and makes the socket good for another connect: AF_UNSPEC in connect(2).</summary>
-    /// <returns>0, or negative: errno says why.</returns>
+    /// <summary>Resets a connection or aborts a connect, so that the socket can connect again (AF_UNSPEC in connect(2)).</summary>
+    /// <returns>0, or a negative value with errno set.</returns>
     public static int Disconnect(int fd)
     {
-        SocketName nobody = default;
-        return connect(fd, &nobody, SocketName.Size);
+        SocketName unspecified = default;
+        return connect(fd, &unspecified, SocketName.Size);
     }
 
-    /// <summary>Takes a connection from the queue; negative: errno says why, <see cref="Errno.Again"/> if the queue is empty.</summary>
-    /// <param name="source">Who connected.</param>
+    /// <summary>
+    /// Accepts a connection. Returns a negative value and sets errno on failure, to <see cref="Errno.Again"/> if the queue is empty.
+    /// </summary>
+    /// <param name="source">The client's endpoint.</param>
     public static int Accept(int fd, out SocketName source)
     {
         source = default;
@@ -70,10 +72,10 @@ internal static unsafe partial class Sockets
     }
 
     /// <summary>
-    /// How many connections wait to be taken from a listening socket, and how many may; beyond that the kernel answers nobody. From struct tcp_info, where
-    /// they are tcpi_unacked and tcpi_sacked of a listening socket.
+    /// The length and capacity of a listening socket's accept queue. When it is full, the kernel does not respond to new connections. The
+    /// values are tcpi_unacked and tcpi_sacked of struct tcp_info.
     /// </summary>
-    /// <returns>Zeros: it does not listen.</returns>
+    /// <returns>Zeros if the socket is not listening.</returns>
     public static (int Waiting, int Most) AcceptQueue(int fd)
     {
         const int Unacked = 24 / sizeof(int), Sacked = 28 / sizeof(int);
@@ -82,13 +84,13 @@ internal static unsafe partial class Sockets
         return getsockopt(fd, LevelTcp, Info, info, &size) == 0 && *(byte*)info == StateListen ? (info[Unacked], info[Sacked]) : (0, 0);
     }
 
-    /// <summary>Bytes received, 0 at the end of the stream, negative: errno says why.</summary>
+    /// <summary>Returns the bytes received, 0 at the end of the stream, or a negative value with errno set.</summary>
     public static int Receive(int fd, byte* buffer, int size) => (int)recv(fd, buffer, (nuint)size, 0);
 
-    /// <summary>As <see cref="Receive"/>, but the bytes stay to be received.</summary>
+    /// <summary>Like <see cref="Receive"/>, without consuming the bytes.</summary>
     public static int Peek(int fd, byte* buffer, int size) => (int)recv(fd, buffer, (nuint)size, PeekOnly);
 
-    /// <summary>Where a connection came in.</summary>
+    /// <summary>The local endpoint of a connection.</summary>
     public static SocketName LocalName(int fd)
     {
         SocketName name = default;
@@ -98,10 +100,10 @@ internal static unsafe partial class Sockets
     }
 
     /// <summary>
-    /// Has a socket connect from an address that need not be ours (IP_TRANSPARENT, Documentation/networking/tproxy.rst); the answers come back only
-    /// if the servers route them through this node. The port is chosen when it connects.
+    /// Binds a socket to a possibly non-local source address (IP_TRANSPARENT, Documentation/networking/tproxy.rst). Responses arrive only
+    /// if the servers route them through this node. The port is chosen on connect.
     /// </summary>
-    /// <returns>0, or negative: errno says why.</returns>
+    /// <returns>0, or a negative value with errno set.</returns>
     public static int BindToClient(int fd, in SocketName client)
     {
         var on = 1;
@@ -114,57 +116,55 @@ internal static unsafe partial class Sockets
     }
 
     /// <summary>
-    /// A listening socket hands out connections only once bytes have come, or after some seconds; 0: at once. Wrong where the server speaks first.
+    /// Makes a listening socket deliver connections only after data arrives or the given seconds have passed; 0 disables it. Do not use it
+    /// if the server sends first.
     /// </summary>
-    public static void Defer(int fd, int seconds) => SetOption(fd, LevelTcp, DeferAccept, seconds);
+    public static void SetDeferAccept(int fd, int seconds) => SetOption(fd, LevelTcp, DeferAccept, seconds);
+
+    /// <summary>Sets SO_KEEPALIVE, whose interval is net.ipv4.tcp_keepalive_time. Accepted sockets inherit it from the listener.</summary>
+    public static void SetKeepAlive(int fd, bool isOn) => SetOption(fd, LevelSocket, KeepAliveOption, isOn ? 1 : 0);
 
     /// <summary>
-    /// Whether the kernel asks a silent peer whether it is still there (SO_KEEPALIVE; how often is net.ipv4.tcp_keepalive_time). A listening socket
-    /// passes it on to the sockets that it accepts.
-    /// </summary>
-    public static void KeepAlive(int fd, bool isOn) => SetOption(fd, LevelSocket, KeepAliveOption, isOn ? 1 : 0);
-
-    /// <summary>
-    /// Acknowledgements wait for bytes to go with, 40 ms at most: TCP_QUICKACK off, tcp(7). Before connect that holds for the handshake's last
-    /// packet as well, for 200 ms; a listening socket passes it on to the sockets that it accepts.
+    /// Turns TCP_QUICKACK off (tcp(7)), so that ACKs wait up to 40 ms for data to accompany. Before connect, it also delays the final
+    /// handshake ACK by up to 200 ms. Accepted sockets inherit it from the listener.
     /// </summary>
     public static void DelayAcks(int fd) => SetOption(fd, LevelTcp, QuickAck, 0);
 
-    /// <summary>Sends the acknowledgement that is due, and the next ones at once: the peer may be waiting for them before it goes on.</summary>
-    public static void AckAtOnce(int fd)
+    /// <summary>Sends the pending ACK and the next ones immediately, because the peer may be waiting for them.</summary>
+    public static void SetQuickAck(int fd)
     {
         var on = 1;
         // A connection that broke meanwhile has nothing to acknowledge.
         _ = setsockopt(fd, LevelTcp, QuickAck, &on, sizeof(int));
     }
 
-    /// <summary>Bytes that the kernel took, negative: errno says why.</summary>
-    /// <param name="held">The last packet waits, 200 ms at most, for what follows: more bytes, or the end, which then needs no packet of its own.</param>
-    public static int Send(int fd, byte* buffer, int size, bool held = false) => (int)send(fd, buffer, (nuint)size, held ? NoSignal | More : NoSignal);
+    /// <summary>Returns the bytes sent, or a negative value with errno set.</summary>
+    /// <param name="more">Holds the last packet for up to 200 ms, so that more data or the FIN can share it.</param>
+    public static int Send(int fd, byte* buffer, int size, bool more = false) => (int)send(fd, buffer, (nuint)size, more ? NoSignal | More : NoSignal);
 
-    /// <summary>Lets what a send has held leave: tcp(7), TCP_NODELAY flushes, also where it was set before.</summary>
-    public static void SendHeld(int fd)
+    /// <summary>Sends data held back by MSG_MORE. Setting TCP_NODELAY flushes even if it was already set (tcp(7)).</summary>
+    public static void Flush(int fd)
     {
         var on = 1;
         _ = setsockopt(fd, LevelTcp, NoDelay, &on, sizeof(int));
     }
 
-    /// <summary>Whether nothing has arrived on a connection, neither bytes nor its end nor an error.</summary>
-    public static bool IsQuiet(int fd)
+    /// <summary>True if no data, close or error is pending on the connection.</summary>
+    public static bool IsIdle(int fd)
     {
         byte next;
         return recv(fd, &next, 1, PeekOnly) < 0 && Marshal.GetLastSystemError() == Errno.Again;
     }
 
-    /// <summary>Bytes that the kernel took, negative: errno says why.</summary>
+    /// <summary>Returns the bytes sent, or a negative value with errno set.</summary>
     public static int Send(int fd, ReadOnlySpan<byte> bytes)
     {
         fixed (byte* start = bytes)
             return Send(fd, start, bytes.Length);
     }
 
-    /// <summary>Says that no more will be sent; what was sent before still arrives.</summary>
-    public static void EndSending(int fd) => _ = shutdown(fd, ShutdownWrite);
+    /// <summary>Shuts down the sending side. Data already sent is still delivered.</summary>
+    public static void ShutdownSend(int fd) => _ = shutdown(fd, ShutdownWrite);
 
     /// <summary>Closes with RST and drops what was not yet sent: SO_LINGER with time 0, socket(7).</summary>
     public static void Abort(int fd)
@@ -175,13 +175,13 @@ internal static unsafe partial class Sockets
     }
 
     /// <summary>Bytes that were sent and have not been acknowledged by the other side, tcp(7).</summary>
-    public static int Undelivered(int fd)
+    public static int UnacknowledgedBytes(int fd)
     {
         int bytes;
         return ioctl(fd, OutQueue, &bytes) == 0 ? bytes : 0;
     }
 
-    /// <summary>The error that a failed connect left behind; 0: none.</summary>
+    /// <summary>Reads and clears the error of a failed connect; 0 for none.</summary>
     public static int TakeError(int fd)
     {
         int error;
@@ -189,15 +189,15 @@ internal static unsafe partial class Sockets
         return getsockopt(fd, LevelSocket, PendingError, &error, &size) == 0 ? error : Marshal.GetLastSystemError();
     }
 
-    /// <summary>Small writes leave at once (TCP_NODELAY). A listening socket passes it on to the sockets that it accepts.</summary>
-    public static void SendAtOnce(int fd) => SetOption(fd, LevelTcp, NoDelay, 1);
+    /// <summary>Sets TCP_NODELAY, so that small writes are sent immediately. Accepted sockets inherit it from the listener.</summary>
+    public static void SetNoDelay(int fd) => SetOption(fd, LevelTcp, NoDelay, 1);
 
     /// <summary>
-    /// Binds. The address need not be on this machine yet (IP_FREEBIND). An IPv6 socket takes IPv6 only, so that <c>*:80</c> and
-    /// <c>[::]:80</c> are two independent binds.
+    /// Binds a socket. The address need not be on this host yet (IP_FREEBIND). An IPv6 socket accepts only IPv6, so that <c>*:80</c> and
+    /// <c>[::]:80</c> are independent binds.
     /// </summary>
     /// <param name="shared">Whether other sockets of the same user may bind the same port and share its connections (SO_REUSEPORT).</param>
-    /// <returns>0, or negative: errno says why.</returns>
+    /// <returns>0, or a negative value with errno set.</returns>
     public static int Bind(int fd, in SocketName name, bool shared)
     {
         var isIPv6 = name.Family == SocketName.FamilyIPv6;
@@ -211,7 +211,7 @@ internal static unsafe partial class Sockets
             return bind(fd, address, (uint)name.Length);
     }
 
-    /// <summary>Starts to queue connections; 0, or negative: errno says why.</summary>
+    /// <summary>Starts listening. Returns 0, or a negative value with errno set.</summary>
     public static int Listen(int fd) => listen(fd, Backlog);
 
     private static void SetOption(int fd, int level, int option, int value) =>

@@ -4,11 +4,11 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>posix_spawn(3) with what <see cref="ChildProcess"/> wants of it.</summary>
+/// <summary>The posix_spawn(3) calls that <see cref="ChildProcess"/> needs.</summary>
 internal static unsafe partial class SpawnCalls
 {
     // posix_spawn.h of glibc: the structures have 80 and 336 bytes on 64-bit machines; musl's are not larger.
-    private const int MostOfStructure = 512;
+    private const int MaxStructSize = 512;
 
     private const short SetSignalMask = 0x08;       // POSIX_SPAWN_SETSIGMASK
     private const short SetSignalDefaults = 0x04;   // POSIX_SPAWN_SETSIGDEF
@@ -21,7 +21,9 @@ internal static unsafe partial class SpawnCalls
     private static readonly delegate* unmanaged<byte*, int, int> AddCloseFrom =
         NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), CloseFrom, out var function) ? (delegate* unmanaged<byte*, int, int>)function : null;
 
-    /// <summary>Our end of a stream, which no program inherits, and the descriptor of the program's end, to be closed by the caller.</summary>
+    /// <summary>
+    /// Creates a stream pair: our end, which no program inherits, and the program's descriptor, which the caller must close.
+    /// </summary>
     public static (Socket Ours, int Theirs) OutputPair()
     {
         const int unix = 1, stream = 1, closeOnExec = 0x80000;      // AF_UNIX, SOCK_STREAM, SOCK_CLOEXEC
@@ -31,21 +33,21 @@ internal static unsafe partial class SpawnCalls
         return (new Socket(new SafeSocketHandle(ends[0], ownsHandle: true)), ends[1]);
     }
 
-    /// <summary>Starts a program that inherits its three standard streams, and no other descriptor but one at most.</summary>
-    /// <param name="stream">Its output and errors.</param>
-    /// <param name="isInput">Whether it also reads from there; else its input is empty.</param>
-    /// <param name="inherited">A descriptor that it has as well, as its fourth; negative: none.</param>
+    /// <summary>Starts a program that inherits its three standard streams and at most one other descriptor.</summary>
+    /// <param name="stream">Receives its output and errors.</param>
+    /// <param name="isInput">Whether the stream is also its input. Otherwise its input is empty.</param>
+    /// <param name="inherited">A descriptor to pass as number 3; negative for none.</param>
     /// <returns>The process id.</returns>
     /// <exception cref="LinuxException">The program cannot be started.</exception>
     public static int Spawn(string program, string[] arguments, string[] environment, int stream, bool isInput, int inherited)
     {
-        var actions = stackalloc byte[MostOfStructure];
-        var attributes = stackalloc byte[MostOfStructure];
+        var actions = stackalloc byte[MaxStructSize];
+        var attributes = stackalloc byte[MaxStructSize];
         var signals = stackalloc byte[SignalSetSize];
         Check(posix_spawn_file_actions_init(actions), "posix_spawn_file_actions_init");
         Check(posix_spawnattr_init(attributes), "posix_spawnattr_init");
-        var argumentTexts = Texts(arguments);
-        var environmentTexts = Texts(environment);
+        var argumentTexts = ToNativeStrings(arguments);
+        var environmentTexts = ToNativeStrings(environment);
         try
         {
             if (isInput)
@@ -58,7 +60,7 @@ internal static unsafe partial class SpawnCalls
                 Check(posix_spawn_file_actions_adddup2(actions, inherited, 3), "posix_spawn_file_actions_adddup2");
             CloseOthers(actions, first: inherited >= 0 ? 4 : 3);
 
-            // The runtime ignores SIGPIPE, and may block signals in the thread that is here: neither is for the program.
+            // The runtime ignores SIGPIPE and may block signals on this thread. The program must inherit neither.
             new Span<byte>(signals, SignalSetSize).Clear();
             Check(posix_spawnattr_setsigmask(attributes, signals), "posix_spawnattr_setsigmask");
             new Span<byte>(signals, 8).Fill(0xff);
@@ -78,7 +80,7 @@ internal static unsafe partial class SpawnCalls
         }
     }
 
-    /// <summary>Libraries open some descriptors without O_CLOEXEC, libpcap its raw socket.</summary>
+    /// <summary>Closes all other descriptors, because libraries open some without O_CLOEXEC, such as libpcap's raw socket.</summary>
     private static void CloseOthers(byte* actions, int first)
     {
         if (AddCloseFrom is not null)
@@ -90,7 +92,7 @@ internal static unsafe partial class SpawnCalls
         foreach (var open in Directory.EnumerateFiles("/proc/self/fd"))
         {
             if (int.Parse(Path.GetFileName(open), CultureInfo.InvariantCulture) is > 2 and var descriptor)
-                FileDescriptor.KeepFromPrograms(descriptor);
+                FileDescriptor.SetCloseOnExec(descriptor);
         }
     }
 
@@ -101,8 +103,8 @@ internal static unsafe partial class SpawnCalls
             throw new LinuxException(operation, error);
     }
 
-    /// <summary>An array of texts that ends in a null pointer, as execve(2) takes it.</summary>
-    private static nint* Texts(string[] texts)
+    /// <summary>Builds a null-terminated string array for execve(2).</summary>
+    private static nint* ToNativeStrings(string[] texts)
     {
         var array = (nint*)NativeMemory.AllocZeroed((nuint)texts.Length + 1, (nuint)sizeof(nint));
         for (var i = 0; i < texts.Length; i++)

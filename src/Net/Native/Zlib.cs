@@ -36,23 +36,23 @@ internal sealed unsafe partial class Zlib : IDisposable
     /// <summary>Continues the CRC-32 of gzip, which starts at 0.</summary>
     public static uint Crc32(uint crc, byte* bytes, int count) => count == 0 ? crc : (uint)crc32(crc, bytes, (uint)count);
 
-    /// <summary>Forgets the body before.</summary>
+    /// <summary>Resets the stream for a new body.</summary>
     public void Reset() => _ = deflateReset(_stream);
 
-    /// <summary>Compresses bytes, so that the other side can read all that went in so far.</summary>
-    /// <param name="into">Has room for as many bytes and 64 more.</param>
-    /// <returns>Bytes that came out.</returns>
+    /// <summary>Compresses and flushes, so that the receiver can decode all input so far.</summary>
+    /// <param name="destination">Must have room for the input length plus 64 bytes.</param>
+    /// <returns>The number of bytes written.</returns>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public int Write(byte* bytes, int count, Span<byte> into, bool isEnd)
+    public int Write(byte* bytes, int count, Span<byte> destination, bool isEnd)
     {
-        fixed (byte* start = into)
+        fixed (byte* start = destination)
         {
             _stream->NextIn = bytes;
             _stream->AvailableIn = (uint)count;
             _stream->NextOut = start;
-            _stream->AvailableOut = (uint)into.Length;
+            _stream->AvailableOut = (uint)destination.Length;
             _ = deflate(_stream, isEnd ? Finish : SyncFlush);
-            return into.Length - (int)_stream->AvailableOut;
+            return destination.Length - (int)_stream->AvailableOut;
         }
     }
 

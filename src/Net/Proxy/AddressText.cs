@@ -3,20 +3,20 @@ using System.Buffers.Text;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>IP addresses as text in bytes, both ways, without allocation.</summary>
+/// <summary>Formats and parses IP addresses as ASCII bytes, without allocation.</summary>
 internal static class AddressText
 {
     private const int IPv4Size = 4;
     private const int Groups = 8;
 
-    /// <summary>Longest text: an IPv6 address.</summary>
+    /// <summary>The maximum text length, reached by an IPv6 address.</summary>
     public const int MaxLength = 39;
 
     /// <summary>Writes an address of 4 or 16 bytes, IPv6 in the form of RFC 5952.</summary>
     /// <returns>Length of the text.</returns>
     public static int Write(ReadOnlySpan<byte> address, Span<byte> text) => address.Length == 4 ? WriteIPv4(address, text) : WriteIPv6(address, text);
 
-    /// <summary>Reads an address; its family is that of the place for it, 4 or 16 bytes.</summary>
+    /// <summary>Parses an address. The length of the destination, 4 or 16 bytes, selects the address family.</summary>
     public static bool TryRead(ReadOnlySpan<byte> text, Span<byte> address) =>
         address.Length == IPv4Size ? TryReadIPv4(text, address) : TryReadIPv6(text, address);
 
@@ -110,7 +110,7 @@ internal static class AddressText
 
     private static int WriteIPv6(ReadOnlySpan<byte> address, Span<byte> text)
     {
-        (var zeros, var zerosEnd) = LongestZeros(address);
+        (var zeros, var zerosEnd) = FindLongestZeroRun(address);
         var at = 0;
         for (var group = 0; group < 8; group++)
         {
@@ -132,7 +132,7 @@ internal static class AddressText
         return at;
     }
 
-    private static (int Start, int End) LongestZeros(ReadOnlySpan<byte> address)
+    private static (int Start, int End) FindLongestZeroRun(ReadOnlySpan<byte> address)
     {
         (var start, var end) = (-1, 0);
         for (var group = 0; group < 8; group++)

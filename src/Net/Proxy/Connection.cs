@@ -6,112 +6,114 @@ using HaActors.Net.Proxy.Tls;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// One socket of a session, to its client or to a server, and what is known of it. It is watched edge-triggered: the flags hold what the last
-/// events and the last calls said, so that a call is made only when it can succeed. In place of a socket it may have a stream of HTTP/2.
+/// One socket of a session, to the client or to a server, or an HTTP/2 stream in place of a socket. The socket is registered
+/// edge-triggered. The flags cache the latest events and call results, so a system call is made only when it can succeed.
 /// </summary>
 internal unsafe class Connection(EventLoop loop, uint token)
 {
-    private const EpollEvents Reading = EpollEvents.In | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
+    private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
 
-    private const int TurnsOfDiscarding = 8;
+    private const int MaxDiscardReads = 8;
 
-    private bool _watchesRoom;
-    private bool _holds;        // the kernel keeps bytes back for the end that is to follow them
-    private nint _tls;          // 0: none
-    private object? _secrets;   // what it was made with, which must live as long: TlsPeer if we began the handshake
+    private bool _watchesWritable;
+    private bool _isCorked;        // the kernel is holding bytes back to send them with the FIN
+    private nint _tls;          // 0 without TLS
+    private object? _tlsContext;   // must outlive the TLS session; a TlsPeer if this side is the TLS client
     private Http2Stream? _stream;
-    private Connection? _carrier;   // of the stream
+    private Connection? _transport;   // the connection that carries the stream
 
     public EventLoop Loop => loop;
 
-    /// <summary>-1: no socket. A stream has that of its connection, to ask it for names.</summary>
+    /// <summary>The socket, or -1. A stream uses its transport's socket, for address lookups.</summary>
     public int Fd { get; private set; } = -1;
 
-    /// <summary>Whether it receives events.</summary>
-    public bool IsWatched { get; private set; }
+    /// <summary>True if the connection receives events.</summary>
+    public bool IsRegistered { get; private set; }
 
-    /// <summary>A read may yield something: bytes, the end, or an error.</summary>
+    /// <summary>True if a read may return data, end of stream or an error.</summary>
     public bool Readable { get; set; }
 
-    /// <summary>False after a write that found no room, until the next event.</summary>
+    /// <summary>False from a write that would block until the next event.</summary>
     public bool Writable { get; private set; }
 
-    /// <summary>The end or an error is somewhere behind the bytes that are still to be read: a short read is not the last one.</summary>
+    /// <summary>True if end of stream or an error follows the unread data, so a short read is not the last one.</summary>
     public bool HungUp { get; set; }
 
-    /// <summary>An event has told of an error; what came before it may still be read.</summary>
+    /// <summary>True if an event reported an error. Data that arrived before it may still be read.</summary>
     public bool IsBroken { get; private set; }
 
-    /// <summary>The loop's time in milliseconds when bytes last went in or out here.</summary>
+    /// <summary>The loop time in milliseconds when data was last sent or received.</summary>
     public long LastActive { get; set; }
 
-    /// <summary>Bytes that the kernel still had for the peer at the last <see cref="HasTaken"/>.</summary>
+    /// <summary>The bytes in the kernel's send queue at the last call of <see cref="PollSendProgress"/>.</summary>
     public int Undelivered { get; private set; }
 
-    /// <param name="connected">False: the socket is still connecting, so it cannot be written to before an event says so.</param>
+    /// <param name="connected">False if the socket is still connecting. It is then not writable until an event arrives.</param>
     public void Attach(int fd, bool connected)
     {
         Fd = fd;
         Readable = Writable = connected;
-        HungUp = IsBroken = IsWatched = _watchesRoom = _holds = false;
+        HungUp = IsBroken = IsRegistered = _watchesWritable = _isCorked = false;
         LastActive = loop.Now;
         Undelivered = 0;
     }
 
-    /// <summary>Payload is that of a stream.</summary>
-    /// <param name="carrier">The connection that has the socket.</param>
-    public void Attach(Http2Stream stream, Connection carrier)
+    /// <summary>Attaches an HTTP/2 stream in place of a socket.</summary>
+    /// <param name="transport">The connection that owns the socket.</param>
+    public void Attach(Http2Stream stream, Connection transport)
     {
-        Attach(carrier.Fd, connected: true);
-        (_stream, _carrier, IsWatched) = (stream, carrier, true);
+        Attach(transport.Fd, connected: true);
+        (_stream, _transport, IsRegistered) = (stream, transport, true);
     }
 
-    /// <summary>From now on payload is inside TLS, of which the other side has to begin the handshake; false: no memory.</summary>
+    /// <summary>Starts TLS as the server. Returns false if out of memory.</summary>
     public bool AcceptTls(TlsTerminator terminator)
     {
         _tls = terminator.Accept(Fd);
-        _secrets = terminator;
+        _tlsContext = terminator;
         return _tls != 0;
     }
 
-    /// <summary>From now on payload is inside TLS, of which we begin the handshake; false: no memory.</summary>
+    /// <summary>Starts TLS as the client. Returns false if out of memory.</summary>
     public bool ConnectTls(TlsPeer peer)
     {
         _tls = peer.Connect(Fd);
-        _secrets = peer;
+        _tlsContext = peer;
         return _tls != 0;
     }
 
-    /// <summary>Adds what this side's TLS is to a PROXY header of version 2.</summary>
+    /// <summary>Appends this connection's TLS details to a PROXY protocol v2 header.</summary>
     /// <returns>The header's new length.</returns>
-    public int DescribeTls(Span<byte> header, int length, bool withName) => TlsPreface.Append(header, length, Tls, withName);
+    public int AppendTlsInfo(Span<byte> header, int length, bool withName) => ProxyProtocolTls.Append(header, length, Tls, withName);
 
-    /// <summary>Why the handshake has just broken.</summary>
-    public string HandshakeFault => OpenSsl.FaultOf(_tls);
+    /// <summary>The reason for the handshake failure that has just occurred.</summary>
+    public string HandshakeError => OpenSsl.DescribeHandshakeError(_tls);
 
-    /// <summary>Whether the connection has just broken because the other side could not agree with us on TLS, and did not only go away.</summary>
-    public bool HasMisspoken => _tls != 0 && OpenSsl.HasFault && !OpenSsl.IsComplete(_tls);
+    /// <summary>True if the connection has just failed because TLS negotiation failed, rather than because the peer disconnected.</summary>
+    public bool TlsHandshakeFailed => _tls != 0 && OpenSsl.HasProtocolError && !OpenSsl.IsHandshakeComplete(_tls);
 
-    /// <summary>Goes on with the handshake. Reading and writing do so as well; this is for those who want to see its end first.</summary>
+    /// <summary>Continues the TLS handshake. Reads and writes also do so; use this to wait for the handshake to complete first.</summary>
     public TlsResult Handshake()
     {
         var result = OpenSsl.Handshake(_tls);
         if (result == TlsResult.WantsWrite)
-            AwaitRoom();
+            WaitForWritable();
         return result;
     }
 
-    /// <summary>Starts to receive events. Room is watched for only once it is missing, which spares an event per session.</summary>
-    /// <returns>False if the system has no room for one more watch.</returns>
-    public bool Watch()
+    /// <summary>
+    /// Registers the socket with epoll. Writability is watched only after a write would block, which saves one event per session.
+    /// </summary>
+    /// <returns>False if the system cannot register another socket.</returns>
+    public bool TryRegister()
     {
-        IsWatched = true;
-        _watchesRoom = !Writable;
-        return loop.Epoll.TryAdd(Fd, _watchesRoom ? Reading | EpollEvents.Out : Reading, token);
+        IsRegistered = true;
+        _watchesWritable = !Writable;
+        return loop.Epoll.TryAdd(Fd, _watchesWritable ? ReadEvents | EpollEvents.Out : ReadEvents, token);
     }
 
-    /// <summary>Takes in an event.</summary>
-    public void Note(EpollEvents events)
+    /// <summary>Updates the flags from an epoll event.</summary>
+    public void OnEvents(EpollEvents events)
     {
         const EpollEvents end = EpollEvents.ReadHangUp | EpollEvents.HangUp | EpollEvents.Error;
         if ((events & (EpollEvents.In | end)) != 0)
@@ -122,75 +124,81 @@ internal unsafe class Connection(EventLoop loop, uint token)
             HungUp = true;
         if ((events & EpollEvents.Error) != 0)
             IsBroken = true;
-        // Inside TLS a read may have waited for room, and a write for bytes.
+        // With TLS, a read may be waiting for writability and a write for readability.
         if (_tls != 0)
             Readable = Writable = true;
     }
 
-    /// <summary>Whether payload is on the wire as it is in memory, so that splice may carry it.</summary>
+    /// <summary>True if the payload is sent unchanged, so splice can move it.</summary>
     public bool IsPlain => _tls == 0 && _stream is null;
 
-    /// <summary>Whether nobody else can read it on the wire.</summary>
+    /// <summary>True if the connection, or the transport of a stream, uses TLS.</summary>
     public bool IsSecure => Tls != 0;
 
     /// <summary>The TLS handshake has selected HTTP/2 by ALPN.</summary>
     public bool HasNegotiatedHttp2 => _tls != 0 && OpenSsl.SelectedProtocol(_tls).SequenceEqual("h2"u8);
 
     /// <summary>How the client was authenticated in the TLS handshake; null without TLS.</summary>
-    public ClientAuthPolicy? ClientAuth => ((_carrier ?? this)._secrets as TlsTerminator)?.PolicyOf(Tls);
+    public ClientAuthPolicy? ClientAuth => ((_transport ?? this)._tlsContext as TlsTerminator)?.PolicyOf(Tls);
 
-    /// <summary>It carries one request, and ends with it.</summary>
+    /// <summary>True for an HTTP/2 stream, which carries a single request.</summary>
     public bool IsStream => _stream is not null;
 
     /// <summary>Null if the connection is a socket of its own.</summary>
     public Http2Stream? Stream => _stream;
 
-    private nint Tls => _carrier is null ? _tls : _carrier._tls;
+    private nint Tls => _transport is null ? _tls : _transport._tls;
 
-    /// <summary>Bytes received, 0 at the end of the stream, negative: errno says why. All payload comes through here or is spliced.</summary>
+    /// <summary>Reads payload. All payload that is not spliced passes through here.</summary>
+    /// <returns>The bytes received, 0 at end of stream, or a negative value with errno set.</returns>
     public int Receive(byte* buffer, int size)
     {
         if (!IsPlain)
             return _stream is null ? ReceiveTls(buffer, size) : ReceiveStream(_stream, buffer, size);
-        var got = Sockets.Receive(Fd, buffer, size);
-        // A stream socket that gives less than asked for is empty (epoll(7), Q9), unless its end is waiting behind the bytes.
-        if (got < size && !(got > 0 && HungUp))
+        var received = Sockets.Receive(Fd, buffer, size);
+        // A short read means that a stream socket is drained (epoll(7), Q9), unless end of stream follows the data.
+        if (received < size && !(received > 0 && HungUp))
             Readable = false;
-        if (got > 0)
+        if (received > 0)
             LastActive = loop.Now;
-        return got;
+        return received;
     }
 
-    /// <summary>Bytes taken, negative: errno says why. All payload leaves through here or is spliced.</summary>
-    /// <param name="last">The end of sending is about to follow: it leaves in one packet with the bytes, and the peer wakes once and not twice.
-    /// If it does not follow, <see cref="SendHeld"/> has to.</param>
+    /// <summary>Writes payload. All payload that is not spliced passes through here.</summary>
+    /// <param name="last">
+    /// True if a shutdown follows. The FIN then shares a packet with the data and the peer wakes only once. If no shutdown follows, the
+    /// caller must call <see cref="Uncork"/>.
+    /// </param>
+    /// <returns>The bytes accepted, or a negative value with errno set.</returns>
     public int Send(byte* buffer, int size, bool last = false)
     {
         if (!IsPlain)
             return _stream is null ? SendTls(buffer, size) : SendStream(_stream, buffer, size, last);
         var sent = Sockets.Send(Fd, buffer, size, last);
-        _holds = last;
+        _isCorked = last;
         if (sent > 0)
             LastActive = loop.Now;
         return sent;
     }
 
-    /// <summary>The end does not follow what was sent as the last: lets it leave.</summary>
-    public void SendHeld()
+    /// <summary>Sends data that was held back for a shutdown that did not follow.</summary>
+    public void Uncork()
     {
-        if (!_holds)
+        if (!_isCorked)
             return;
-        _holds = false;
-        Sockets.SendHeld(Fd);
+        _isCorked = false;
+        Sockets.Flush(Fd);
     }
 
-    /// <summary>Reads what there is, a part at a time, and forgets it; true: the other side has ended, or is broken.</summary>
+    /// <summary>
+    /// Reads and discards a bounded amount of the available data. Returns true if the peer has closed or the connection has failed.
+    /// </summary>
     public bool Discard()
     {
-        for (var turn = 0; Readable && turn < TurnsOfDiscarding; turn++)
+        for (var turn = 0; Readable && turn < MaxDiscardReads; turn++)
         {
-            var got = Receive(loop.Memory.Input, loop.Memory.BufferSize);
-            if (got == 0 || (got < 0 && !WouldBlock()))
+            var received = Receive(loop.Memory.Input, loop.Memory.BufferSize);
+            if (received == 0 || (received < 0 && !WouldBlock()))
                 return true;
         }
 
@@ -198,10 +206,10 @@ internal unsafe class Connection(EventLoop loop, uint token)
     }
 
     /// <summary>
-    /// Looks whether nothing has arrived: neither bytes nor the end nor an error. What has is lost. A splice does not say whether it took all
-    /// that there was, so afterwards one has to look.
+    /// Returns true if no data, end of stream or error is pending. The probe consumes what it finds. Needed after a splice, which does not
+    /// report whether it drained the socket.
     /// </summary>
-    public bool IsQuiet()
+    public bool ProbeIdle()
     {
         if (_stream is not null)
             return !_stream.IsReadable;
@@ -209,47 +217,47 @@ internal unsafe class Connection(EventLoop loop, uint token)
         return Receive(&next, 1) < 0 && WouldBlock();
     }
 
-    /// <summary>Says that no more will be sent; what was sent before still arrives.</summary>
-    public void EndSending()
+    /// <summary>Shuts down the sending direction. Data that was already sent is still delivered.</summary>
+    public void ShutdownSend()
     {
         if (_stream is not null)
         {
-            _stream.EndSending();
+            _stream.ShutdownSend();
             return;
         }
 
         if (_tls != 0)
-            OpenSsl.EndSending(_tls);
-        Sockets.EndSending(Fd);
-        _holds = false;
+            OpenSsl.SendCloseNotify(_tls);
+        Sockets.ShutdownSend(Fd);
+        _isCorked = false;
     }
 
-    /// <summary>After a failed read or write: true if it only came too early.</summary>
+    /// <summary>After a failed read or write, returns true if the error was EAGAIN.</summary>
     public static bool WouldBlock() => Marshal.GetLastSystemError() == Errno.Again;
 
     /// <summary>
-    /// Looks whether the peer has taken something since the last look. The kernel may have megabytes for a slow one, which is busy with them
+    /// Returns true if the peer has accepted data since the last call. The kernel may buffer megabytes for a slow peer, which keeps reading
     /// long after the last write.
     /// </summary>
-    public bool HasTaken()
+    public bool PollSendProgress()
     {
-        // What a stream has been given is among that of others.
+        // A stream shares the send queue with other streams.
         if (_stream is not null)
             return false;
         var before = Undelivered;
-        Undelivered = Sockets.Undelivered(Fd);
+        Undelivered = Sockets.UnacknowledgedBytes(Fd);
         return Undelivered != before;
     }
 
-    /// <summary>There was no room: writes wait for an event.</summary>
-    public void AwaitRoom()
+    /// <summary>Suspends writes until the next event, after a write that would block.</summary>
+    public void WaitForWritable()
     {
         Writable = false;
-        _stream?.Await();
-        if (!IsWatched || _watchesRoom || _stream is not null)
+        _stream?.WaitForWritable();
+        if (!IsRegistered || _watchesWritable || _stream is not null)
             return;
-        _watchesRoom = true;
-        loop.Epoll.Modify(Fd, Reading | EpollEvents.Out, token);
+        _watchesWritable = true;
+        loop.Epoll.Modify(Fd, ReadEvents | EpollEvents.Out, token);
     }
 
     public void Close(bool abort)
@@ -258,24 +266,24 @@ internal unsafe class Connection(EventLoop loop, uint token)
             return;
         if (_stream is { } stream)
         {
-            (_stream, _carrier, Fd) = (null, null, -1);
+            (_stream, _transport, Fd) = (null, null, -1);
             stream.Close(abort);
             return;
         }
 
         if (_tls != 0)
         {
-            // Without close_notify the other side knows that something is missing.
+            // Omitting close_notify signals truncation to the peer.
             if (!abort)
-                OpenSsl.EndSending(_tls);
-            (_secrets as TlsPeer)?.Keep(_tls);
+                OpenSsl.SendCloseNotify(_tls);
+            (_tlsContext as TlsPeer)?.SaveSession(_tls);
             OpenSsl.Free(_tls);
-            (_tls, _secrets) = (0, null);
+            (_tls, _tlsContext) = (0, null);
         }
 
-        // A reset would drop what was held.
+        // A reset would drop the corked data.
         if (abort)
-            SendHeld();
+            Uncork();
         if (abort)
             Sockets.Abort(Fd);
         else
@@ -283,20 +291,22 @@ internal unsafe class Connection(EventLoop loop, uint token)
         Fd = -1;
     }
 
-    /// <summary>Has the kernel acknowledge at once what has come: the other side may hold the rest back until then (Nagle's algorithm).</summary>
-    public void AckAtOnce()
+    /// <summary>
+    /// Makes the kernel acknowledge received data immediately. The peer may be holding back the rest until then (Nagle's algorithm).
+    /// </summary>
+    public void QuickAck()
     {
         if (_stream is null)
-            Sockets.AckAtOnce(Fd);
+            Sockets.SetQuickAck(Fd);
     }
 
     private int ReceiveStream(Http2Stream stream, byte* buffer, int size)
     {
-        var got = stream.Receive(buffer, size);
+        var received = stream.Receive(buffer, size);
         Readable = stream.IsReadable;
-        if (got > 0)
+        if (received > 0)
             LastActive = loop.Now;
-        return got;
+        return received;
     }
 
     private int SendStream(Http2Stream stream, byte* buffer, int size, bool last)
@@ -309,21 +319,21 @@ internal unsafe class Connection(EventLoop loop, uint token)
 
     private int ReceiveTls(byte* buffer, int size)
     {
-        var result = OpenSsl.Read(_tls, buffer, size, out var got);
+        var result = OpenSsl.Read(_tls, buffer, size, out var received);
         if (result == TlsResult.Done)
         {
-            // More may be decrypted already, of which epoll knows nothing: only a read that finds nothing says that there is nothing.
+            // OpenSSL may have buffered more data, which epoll cannot see. Only an empty read proves that nothing is left.
             LastActive = loop.Now;
-            return got;
+            return received;
         }
 
         Readable = false;
         if (result == TlsResult.WantsWrite)
-            AwaitRoom();
+            WaitForWritable();
         return result == TlsResult.Ended ? 0 : Fail(result);
     }
 
-    // OpenSSL takes one record in a call, whatever room the socket has; our callers take a short send for a full socket.
+    // OpenSSL writes one record per call regardless of socket space, but callers treat a short send as a full socket.
     private int SendTls(byte* buffer, int size)
     {
         var all = 0;

@@ -4,43 +4,45 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Which connection to a server carries a client's next request in mode http, where one is there already: one of the client's own, which nobody
-/// else may use, or one that lies idle. Used by the loop's thread.
+/// Selects an existing server connection for a client's next request in mode http: either the client's private connection or one from the
+/// idle pool. Used only on the loop's thread.
 /// </summary>
 internal sealed class ConnectionReuse
 {
-    private ServerConnection? _own;     // waits for the client's next request
+    private ServerConnection? _private;     // kept for this client's next request
 
-    /// <summary>The request may be sent twice.</summary>
+    /// <summary>True if the request may safely be sent twice.</summary>
     public bool IsRepeatable { get; set; }
 
-    /// <summary>The client has asked for nothing before.</summary>
+    /// <summary>True for the client's first request.</summary>
     public bool IsFirst { get; set; }
 
-    /// <summary>The server of a backend that the client has shaken hands with on a connection of its own; null: none.</summary>
-    public LoopServer? BoundBy(LoopBackend backend) =>
-        _own is { Binds: true, MayGoOn: true } own && ReferenceEquals(own.Server.Backend, backend) ? own.Server : null;
+    /// <summary>Returns the backend's server that the client is pinned to by connection-based authentication, or null.</summary>
+    public LoopServer? GetPinnedServer(LoopBackend backend) =>
+        _private is { PinsClient: true, CanReuse: true } own && ReferenceEquals(own.Server.Backend, backend) ? own.Server : null;
 
-    /// <summary>A connection to a server; null: none may be used. The client's own is given up if it leads elsewhere.</summary>
-    public ServerConnection? Take(LoopServer server, Exchange user)
+    /// <summary>
+    /// Returns a reusable connection to the server, or null. Closes the client's private connection if it leads to another server.
+    /// </summary>
+    public ServerConnection? TryAcquire(LoopServer server, Exchange user)
     {
-        if (_own is { } own)
+        if (_private is { } own)
         {
-            _own = null;
-            // One of which the server must learn now what it was not told is of no use.
-            if (own.MayGoOn && ReferenceEquals(own.Server, server) && (own.Binds || server.IsPrivate) && IsAlive(own, user))
+            _private = null;
+            // The connection is useless if the server now needs information that was not sent when it was opened.
+            if (own.CanReuse && ReferenceEquals(own.Server, server) && (own.PinsClient || server.IsPrivate) && AttachAndCheck(own, user))
                 return own;
             own.Close();
         }
 
         var pool = server.Backend.Settings.Http;
-        if (server.SpeaksHttp2)
+        if (server.UsesHttp2)
             return pool.ServerClose || server.IsPrivate ? null : server.OpenStream(user);
         if (pool.ServerClose || server.IsPrivate || (IsFirst && !IsRepeatable && pool.Reuse != HttpReuse.Always))
             return null;
-        while (server.Idle.Take() is { } idle)
+        while (server.Idle.TakeNewest() is { } idle)
         {
-            if (IsAlive(idle, user))
+            if (AttachAndCheck(idle, user))
                 return idle;
             idle.Close();
         }
@@ -48,29 +50,29 @@ internal sealed class ConnectionReuse
         return null;
     }
 
-    /// <summary>Takes a connection back whose answer is complete, if it can carry another request.</summary>
-    /// <param name="clientGoesOn">The client may have one.</param>
-    public void Return(ServerConnection connection, bool clientGoesOn)
+    /// <summary>Keeps a connection whose response is complete, if it can carry another request.</summary>
+    /// <param name="clientKeepAlive">True if the client may send another request.</param>
+    public void Return(ServerConnection connection, bool clientKeepAlive)
     {
         if (!connection.IsPrivate)
             connection.Release();
-        else if (clientGoesOn && connection.TryKeep())
-            _own = connection;
+        else if (clientKeepAlive && connection.TryKeep())
+            _private = connection;
         else
             connection.Close();
     }
 
-    /// <summary>Gives up the client's own: the server has ended it, or the session is over.</summary>
-    public void Drop()
+    /// <summary>Closes the client's private connection, because the server has closed it or the session has ended.</summary>
+    public void ClosePrivate()
     {
-        _own?.Close();
-        _own = null;
+        _private?.Close();
+        _private = null;
     }
 
-    // A request that cannot be sent again is worth one more call.
-    private bool IsAlive(ServerConnection connection, Exchange user)
+    // A request that cannot be resent justifies an extra system call.
+    private bool AttachAndCheck(ServerConnection connection, Exchange user)
     {
         connection.Use(user);
-        return IsRepeatable || Sockets.IsQuiet(connection.Fd);
+        return IsRepeatable || Sockets.IsIdle(connection.Fd);
     }
 }

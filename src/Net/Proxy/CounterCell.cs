@@ -1,12 +1,12 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Counters of one object on one loop. Only the loop's thread writes; any thread reads, without stopping it. Padded on both sides, so that
-/// loops do not share a cache line.
+/// The counters of one object on one event loop. Only the loop's thread writes; any thread may read without blocking it. Padded on both
+/// sides to avoid false sharing.
 /// </summary>
 internal sealed class CounterCell(int size)
 {
-    // Two lines of 64 bytes: the neighbour line is fetched together with the one that is asked for.
+    // Two 64-byte cache lines, because the CPU also prefetches the adjacent line.
     private const int Padding = 128 / sizeof(long);
 
     private readonly long[] _values = new long[Padding + size + Padding];
@@ -18,11 +18,11 @@ internal sealed class CounterCell(int size)
 
     public long Read(int counter) => Volatile.Read(ref _values[Padding + counter]);
 
-    /// <summary>Whether all of some counters are 0; one that is written at this time may be passed over.</summary>
-    public bool IsBlank(int first, int count) => !_values.AsSpan(Padding + first, count).ContainsAnyExcept(0);
+    /// <summary>True if all counters in the range are 0. A concurrent write may be missed.</summary>
+    public bool IsZero(int first, int count) => !_values.AsSpan(Padding + first, count).ContainsAnyExcept(0);
 }
 
-/// <summary>Places in the <see cref="CounterCell"/> of a frontend; the outcomes follow from <see cref="Outcome"/> on.</summary>
+/// <summary>Indexes into a frontend's <see cref="CounterCell"/>. The outcome counters start at <see cref="Outcome"/>.</summary>
 internal static class FrontendCounter
 {
     public const int Accepted = 0;
@@ -33,24 +33,24 @@ internal static class FrontendCounter
     public const int Requests = 5;
     public const int Denied = 6;
 
-    /// <summary>Requests that the proxy itself answered because a rule said so.</summary>
+    /// <summary>Requests to which the proxy itself responded because of a rule.</summary>
     public const int Intercepted = 7;
 
-    /// <summary>Six, by <see cref="ExchangeCounter.ClassOf"/>.</summary>
-    public const int Answers = 8;
-    public const int BadRequests = Answers + ExchangeCounter.Classes;
+    /// <summary>The first of six counters, indexed by <see cref="ExchangeCounter.ClassOf"/>.</summary>
+    public const int Responses = 8;
+    public const int BadRequests = Responses + ExchangeCounter.StatusClasses;
     public const int FullPauses = BadRequests + 1;
 
-    /// <summary>Clients that fell silent within the body of a request.</summary>
-    public const int HalfBodies = FullPauses + 1;
+    /// <summary>Clients that timed out while sending a request body.</summary>
+    public const int BodyTimeouts = FullPauses + 1;
 
-    /// <summary>By <see cref="Http2Offence"/>.</summary>
-    public const int Offences = HalfBodies + 1;
-    public static readonly int Outcome = Offences + Enum.GetValues<Http2Offence>().Length;
+    /// <summary>The first of the counters indexed by <see cref="Http2Abuse"/>.</summary>
+    public const int Http2Abuses = BodyTimeouts + 1;
+    public static readonly int Outcome = Http2Abuses + Enum.GetValues<Http2Abuse>().Length;
     public static readonly int Count = Outcome + Enum.GetValues<SessionOutcome>().Length;
 }
 
-/// <summary>Places in the <see cref="CounterCell"/> of a server.</summary>
+/// <summary>Indexes into a server's <see cref="CounterCell"/>.</summary>
 internal static class ServerCounter
 {
     public const int Connected = 0;
@@ -63,7 +63,7 @@ internal static class ServerCounter
     public const int HandshakeErrors = 7;
     public const int NoPorts = 8;
 
-    /// <summary>Those of <see cref="ExchangeCounter"/> follow.</summary>
+    /// <summary>The offset of the <see cref="ExchangeCounter"/> counters.</summary>
     public const int Exchange = 9;
     public const int Count = Exchange + ExchangeCounter.Count;
 }

@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>The cells of one object on all loops, read together. Any thread; nothing is allocated, as thousands of servers are read every second.</summary>
+/// <summary>
+/// Aggregates one object's counters across all event loops. Callable from any thread. Allocates nothing, because thousands of servers are
+/// read every second.
+/// </summary>
 internal static class CounterCells
 {
     public static long Sum(this ImmutableArray<CounterCell> cells, int counter)
@@ -14,20 +17,20 @@ internal static class CounterCells
     }
 
     /// <summary>The largest of the loops' values; 0 if there are no cells.</summary>
-    public static long Most(this ImmutableArray<CounterCell> cells, int counter)
+    public static long Peak(this ImmutableArray<CounterCell> cells, int counter)
     {
-        long most = 0;
+        long max = 0;
         foreach (var cell in cells)
-            most = Math.Max(most, cell.Read(counter));
-        return most;
+            max = Math.Max(max, cell.Read(counter));
+        return max;
     }
 
-    /// <summary>Whether all of some counters are 0 on every loop; one that is written at this time may be passed over.</summary>
-    public static bool AreBlank(this ImmutableArray<CounterCell> cells, int first, int count)
+    /// <summary>True if all counters in the range are 0 on every loop. A concurrent write may be missed.</summary>
+    public static bool AreZero(this ImmutableArray<CounterCell> cells, int first, int count)
     {
         foreach (var cell in cells)
         {
-            if (!cell.IsBlank(first, count))
+            if (!cell.IsZero(first, count))
                 return false;
         }
 

@@ -11,61 +11,61 @@ using HaActors.Net.Proxy.Tls;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// The proxy: some event loops, each with a thread, listening sockets, round robin and counters of its own. This class runs on its callers'
-/// threads; it keeps the books under a lock that no loop ever takes, and posts changes to the loops.
+/// The proxy: a set of event loops, each with its own thread, listening sockets, balancer state and counters. This class runs on its
+/// callers' threads. It guards its state with a lock that no loop takes, and posts changes to the loops.
 /// </summary>
 public sealed class DataPlane : IDataPlane
 {
-    private static readonly TimeSpan ChangeLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
 
-    // As HAProxy's rate, "over last elapsed second" (management.txt, section 9.1).
+    // Matches HAProxy's rate, "over last elapsed second" (management.txt, section 9.1).
     private static readonly TimeSpan RateInterval = TimeSpan.FromSeconds(1);
 
-    // A file of the kernel takes as long to read as all rates together.
+    // Reading one kernel statistics file takes as long as sampling all rates.
     private static readonly TimeSpan KernelInterval = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly EventLoop[] _loops;
-    private readonly SessionLimit _open = new();
-    private readonly DescriptorShares _shares;
-    private readonly SortedDictionary<string, FrontendBook> _frontends = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<string, BackendBook> _backends = new(StringComparer.Ordinal);
-    private readonly StickBook _stick = new();
+    private readonly SessionLimit _sessionLimit = new();
+    private readonly DescriptorBudget _shares;
+    private readonly SortedDictionary<string, SharedFrontend> _frontends = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, SharedBackend> _backends = new(StringComparer.Ordinal);
+    private readonly StickTableRegistry _stick = new();
     private readonly ViolationLog _violations = new();
-    private readonly Timer _rates;
-    private readonly Timer _kernelLooks;
-    private readonly KernelCounts _kernelBefore = KernelCounts.Read();
+    private readonly Timer _rateTimer;
+    private readonly Timer _kernelPollTimer;
+    private readonly KernelCounts _kernelBaseline = KernelCounts.Read();
     private volatile KernelCounts _kernel = KernelCounts.None;
     private readonly SessionLog? _log;
     private bool _holdsBinds;
     private bool _disposed;
 
-    /// <param name="loops">Threads that carry traffic, 1-64; null: one per processor.</param>
-    /// <param name="log">Where ended sessions are written; null: nowhere. Disposed of by its owner, after the data plane.</param>
-    /// <param name="bufferSize">As <see cref="NodeSettings.BufferSize"/>.</param>
-    /// <param name="descriptors">That clients and the rest of the process have to share; null: as many as the process may have.</param>
-    /// <param name="http2MemoryMegabytes">As <see cref="NodeSettings.Http2MemoryMegabytes"/>.</param>
+    /// <param name="loops">The number of traffic threads, 1-64; null for one per processor.</param>
+    /// <param name="log">The log for ended sessions, or null. Its owner disposes of it after the data plane.</param>
+    /// <param name="bufferSize">See <see cref="NodeSettings.BufferSize"/>.</param>
+    /// <param name="descriptors">The file descriptors shared by clients and the rest of the process; null for the process limit.</param>
+    /// <param name="http2MemoryMegabytes">See <see cref="NodeSettings.Http2MemoryMegabytes"/>.</param>
     /// <exception cref="LinuxException">The process has no descriptors left.</exception>
     public DataPlane(
         int? loops = null,
         SessionLog? log = null,
-        int bufferSize = NodeSettings.LeastBufferSize,
+        int bufferSize = NodeSettings.MinBufferSize,
         int? descriptors = null,
         int http2MemoryMegabytes = NodeSettings.DefaultHttp2MemoryMegabytes)
     {
         _log = log;
         var count = loops ?? Math.Min(Environment.ProcessorCount, 64);
         ArgumentOutOfRangeException.ThrowIfNotEqual(count, Math.Clamp(count, 1, 64), nameof(loops));
-        _shares = new DescriptorShares(descriptors ?? DescriptorLimit.Read(), count);
+        _shares = new DescriptorBudget(descriptors ?? DescriptorLimit.Read(), count);
         _loops = new EventLoop[count];
         Http2Memory = new MemoryBudget((long)http2MemoryMegabytes << 20, count);
-        var rates = new RateBook();
+        var rates = new RateTableRegistry();
         for (var i = 0; i < count; i++)
             _loops[i] = new EventLoop(i, log, _shares, bufferSize, Http2Memory, _violations) { Rates = rates };
         foreach (var loop in _loops)
             loop.Start();
-        _rates = new Timer(_ => SampleRates());
-        _kernelLooks = new Timer(_ => _kernel = KernelCounts.Read().Since(_kernelBefore), null, KernelInterval, KernelInterval);
+        _rateTimer = new Timer(_ => SampleRates());
+        _kernelPollTimer = new Timer(_ => _kernel = KernelCounts.Read().Since(_kernelBaseline), null, KernelInterval, KernelInterval);
     }
 
     public ClientGuard Guard { get; } = new();
@@ -80,29 +80,29 @@ public sealed class DataPlane : IDataPlane
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
             _frontends.TryGetValue(frontend.Name, out var known);
-            var book = known ?? new FrontendBook(frontend.Name, _loops.Length, _open);
-            // Before anything is opened: a certificate that cannot be used leaves all as it was.
+            var shared = known ?? new SharedFrontend(frontend.Name, _loops.Length, _sessionLimit);
+            // Load TLS before opening anything, so an unusable certificate changes nothing.
             var tls = frontend.Tls is null ? null : new TlsTerminator(frontend.Name, frontend.Tls, TicketKeys);
-            // Not on the loops' threads: hundreds of regular expressions would hold up their traffic.
+            // Built off the loop threads, because compiling hundreds of regular expressions would stall traffic.
             HttpFrontend?[] http = [.. _loops.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
             ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Of(frontend, loop))];
-            var added = OpenMissing(frontend);
+            var added = OpenMissingBinds(frontend);
             // A reload may give one frontend's port to another. The sockets move with their queues and pending handshakes.
             var taken = (from former in _frontends.Values
-                         where former != book
+                         where former != shared
                          from endpoint in former.Binds.Keys.Intersect(frontend.Binds)
                          select (Former: former, Endpoint: endpoint, Sockets: former.Binds[endpoint])).ToList();
-            var tables = Guard.Renew(frontend.Name, frontend.Limits);
+            var tables = Guard.UpdateLimits(frontend.Name, frontend.Limits);
             ClientLimits[] limits = [.. _loops.Select(loop => new ClientLimits(Guard, tables, frontend.Http is not null, loop))];
-            // Nothing has a rate before.
+            // There are no rates to sample before the first frontend opens.
             if (_frontends.Count == 0)
-                _rates.Change(RateInterval, RateInterval);
-            _frontends[frontend.Name] = book;
-            book.Settings = frontend;
+                _rateTimer.Change(RateInterval, RateInterval);
+            _frontends[frontend.Name] = shared;
+            shared.Settings = frontend;
 
             OnEveryLoop((loop, i) =>
             {
-                var local = book.Loops[i];
+                var local = shared.Loops[i];
                 local.Apply(frontend, loop, tls, http[i], rules[i], limits[i]);
                 foreach (var sockets in added.Values)
                     loop.Listen(local, sockets[i]);
@@ -112,28 +112,30 @@ public sealed class DataPlane : IDataPlane
             foreach (var (former, endpoint, sockets) in taken)
             {
                 former.Binds.Remove(endpoint);
-                book.Binds[endpoint] = sockets;
+                shared.Binds[endpoint] = sockets;
             }
 
             if (!_holdsBinds)
-                CloseSurplus(book);
-            foreach (var socket in book.Binds.Values.SelectMany(sockets => sockets))
-                ListenSockets.Adapt(socket, frontend);
+                CloseSurplus(shared);
+            foreach (var socket in shared.Binds.Values.SelectMany(sockets => sockets))
+                ListenSockets.ApplySettings(socket, frontend);
             foreach ((var endpoint, var sockets) in added)
-                book.Binds[endpoint] = sockets;
-            NotePorts();
+                shared.Binds[endpoint] = sockets;
+            UpdateGuardedPorts();
         }
     }
 
-    /// <summary>As the interface says. Connections that are queued already are served; when it returns, the ports are free.</summary>
+    /// <summary>
+    /// Closes the frontend's listeners. Connections that are already queued are served. The ports are free when the call returns.
+    /// </summary>
     public void CloseFrontend(string frontend)
     {
         lock (_lock)
         {
-            if (_disposed || !_frontends.TryGetValue(frontend, out var book))
+            if (_disposed || !_frontends.TryGetValue(frontend, out var shared))
                 return;
-            CloseBinds(book, [.. book.Binds.Keys]);
-            NotePorts();
+            CloseBinds(shared, [.. shared.Binds.Keys]);
+            UpdateGuardedPorts();
         }
     }
 
@@ -150,9 +152,9 @@ public sealed class DataPlane : IDataPlane
             if (_disposed || !_holdsBinds)
                 return;
             _holdsBinds = false;
-            foreach (var book in _frontends.Values)
-                CloseSurplus(book);
-            NotePorts();
+            foreach (var shared in _frontends.Values)
+                CloseSurplus(shared);
+            UpdateGuardedPorts();
         }
     }
 
@@ -161,10 +163,10 @@ public sealed class DataPlane : IDataPlane
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            if (!_backends.TryGetValue(pool.Name, out var book))
-                _backends[pool.Name] = book = new BackendBook(pool.Name, [.. _loops]);
-            var plan = book.Plan(pool, _stick.Renew(pool.Name, pool.Balancing.Stick));
-            // No need to wait: a connection that comes in between may still go to a server of the former pool.
+            if (!_backends.TryGetValue(pool.Name, out var shared))
+                _backends[pool.Name] = shared = new SharedBackend(pool.Name, [.. _loops]);
+            var plan = shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick));
+            // No need to wait: a connection that arrives meanwhile may still use a server of the previous pool.
             PostToEveryLoop((loop, _) => loop.Backend(pool.Name).Replace(plan));
         }
     }
@@ -180,38 +182,38 @@ public sealed class DataPlane : IDataPlane
         }
     }
 
-    public int KillSessions(SessionFilter which, SessionOutcome outcome = SessionOutcome.Killed)
+    public int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed)
     {
         lock (_lock)
         {
             var killed = 0;
             if (!_disposed)
-                OnEveryLoop((loop, _) => Interlocked.Add(ref killed, loop.Kill(which, outcome)));
+                OnEveryLoop((loop, _) => Interlocked.Add(ref killed, loop.Kill(filter, outcome)));
             return killed;
         }
     }
 
-    public ImmutableArray<SessionInfo> Sessions(SessionFilter which, int most)
+    public ImmutableArray<SessionInfo> Sessions(SessionFilter filter, int max)
     {
         lock (_lock)
         {
             var found = new ConcurrentBag<SessionInfo>();
             if (!_disposed)
-                OnEveryLoop((loop, _) => loop.List(which, most, found));
-            return [.. found.OrderBy(session => session.Id).Take(most)];
+                OnEveryLoop((loop, _) => loop.List(filter, max, found));
+            return [.. found.OrderBy(session => session.Id).Take(max)];
         }
     }
 
-    public IReadOnlyList<StickEntry> TakeStickChanges(int most)
+    public IReadOnlyList<StickEntry> TakeStickChanges(int max)
     {
         lock (_lock)
-            return _stick.TakeChanges(most);
+            return _stick.TakeChanges(max);
     }
 
-    public StickPage ReadStick(string? backend, StickCursor from, int most)
+    public StickPage ReadStick(string? backend, StickCursor from, int max)
     {
         lock (_lock)
-            return _stick.Read(backend, from, most);
+            return _stick.Read(backend, from, max);
     }
 
     public IReadOnlyList<StickEntry> MergeStick(IReadOnlyCollection<StickEntry> entries)
@@ -226,17 +228,17 @@ public sealed class DataPlane : IDataPlane
             return _stick.Describe();
     }
 
-    public void ForgetMost()
+    public void ResetPeaks()
     {
         lock (_lock)
         {
-            foreach (var book in _frontends.Values)
-                book.ForgetMost();
-            // The cells belong to the loops.
+            foreach (var shared in _frontends.Values)
+                shared.ResetPeaks();
+            // Only the owning loop may write to a cell.
             OnEveryLoop((_, i) =>
             {
-                foreach (var book in _backends.Values)
-                    book.ForgetMost(i);
+                foreach (var shared in _backends.Values)
+                    shared.ResetPeaks(i);
             });
         }
     }
@@ -247,11 +249,11 @@ public sealed class DataPlane : IDataPlane
         {
             return new DataPlaneCounters(
                 [.. _frontends.Select(entry => entry.Value.Read(entry.Key))],
-                [.. _backends.Values.Select(book => book.Read())])
+                [.. _backends.Values.Select(shared => shared.Read())])
             {
                 LostLogLines = _log?.Dropped ?? 0,
-                Places = _open.Places,
-                Descriptors = _shares.Most,
+                Places = _sessionLimit.MaxSessions,
+                Descriptors = _shares.Limit,
                 Kernel = _kernel,
                 Memory = MemoryLoad.Read(),
                 Http2Violations = _violations.Read(),
@@ -260,8 +262,8 @@ public sealed class DataPlane : IDataPlane
         }
     }
 
-    /// <summary>What sessions hold of the loops' memory now: nothing when there are none.</summary>
-    internal (int Buffers, int Pipes) Held()
+    /// <summary>Counts the buffers and pipes that sessions currently hold. Both are 0 when there are no sessions.</summary>
+    internal (int Buffers, int Pipes) GetHeldResources()
     {
         (var buffers, var pipes) = (0, 0);
         OnEveryLoop((loop, _) =>
@@ -280,31 +282,31 @@ public sealed class DataPlane : IDataPlane
             if (_disposed)
                 return;
             _disposed = true;
-            _rates.Dispose();
-            _kernelLooks.Dispose();
+            _rateTimer.Dispose();
+            _kernelPollTimer.Dispose();
             foreach (var loop in _loops)
                 loop.Stop();
         }
     }
 
-    private void NotePorts()
+    private void UpdateGuardedPorts()
     {
-        Guard.Ports = [.. _frontends.Values.SelectMany(book => book.Binds.Keys).Select(endpoint => endpoint.Port)];
-        _open.Places = _shares.Sessions(listeners: _loops.Length * _frontends.Values.Sum(each => each.Binds.Count));
+        Guard.Ports = [.. _frontends.Values.SelectMany(shared => shared.Binds.Keys).Select(endpoint => endpoint.Port)];
+        _sessionLimit.MaxSessions = _shares.MaxSessions(listeners: _loops.Length * _frontends.Values.Sum(each => each.Binds.Count));
     }
 
     private void SampleRates()
     {
         lock (_lock)
         {
-            foreach (var book in _frontends.Values)
-                book.Sample();
-            foreach (var book in _backends.Values)
-                book.Sample();
+            foreach (var shared in _frontends.Values)
+                shared.Sample();
+            foreach (var shared in _backends.Values)
+                shared.Sample();
         }
     }
 
-    private Dictionary<IPEndPoint, int[]> OpenMissing(FrontendSettings frontend)
+    private Dictionary<IPEndPoint, int[]> OpenMissingBinds(FrontendSettings frontend)
     {
         var opened = new Dictionary<IPEndPoint, int[]>();
         var own = _frontends.Values.SelectMany(each => each.Binds.Keys).ToList();
@@ -326,33 +328,35 @@ public sealed class DataPlane : IDataPlane
         }
     }
 
-    private void CloseSurplus(FrontendBook book) => CloseBinds(book, [.. book.Binds.Keys.Except(book.Settings!.Binds)]);
+    private void CloseSurplus(SharedFrontend shared) => CloseBinds(shared, [.. shared.Binds.Keys.Except(shared.Settings!.Binds)]);
 
-    private void CloseBinds(FrontendBook book, ImmutableArray<IPEndPoint> endpoints)
+    private void CloseBinds(SharedFrontend shared, ImmutableArray<IPEndPoint> endpoints)
     {
         if (endpoints.IsEmpty)
             return;
         OnEveryLoop((loop, i) =>
         {
             foreach (var endpoint in endpoints)
-                loop.Unlisten(book.Loops[i], book.Binds[endpoint][i]);
+                loop.Unlisten(shared.Loops[i], shared.Binds[endpoint][i]);
         });
         foreach (var endpoint in endpoints)
-            book.Binds.Remove(endpoint);
+            shared.Binds.Remove(endpoint);
     }
 
-    /// <summary>Runs a change on every loop and returns when it is in force on all of them: a few microseconds, a turn of each loop.</summary>
+    /// <summary>
+    /// Runs a change on every loop and waits until all have applied it. This takes one iteration of each loop, a few microseconds.
+    /// </summary>
     internal void OnEveryLoop(Action<EventLoop, int> change)
     {
-        // Not disposed of: a loop that comes too late still signals it.
+        // Not disposed, because a loop may still signal it after the timeout.
         var done = new CountdownEvent(_loops.Length);
         PostToEveryLoop((loop, i) =>
         {
             change(loop, i);
             done.Signal();
         });
-        if (!done.Wait(ChangeLimit))
-            throw new TimeoutException($"a traffic loop did not take a change within {ChangeLimit.TotalSeconds} s");
+        if (!done.Wait(ChangeTimeout))
+            throw new TimeoutException($"a traffic loop did not take a change within {ChangeTimeout.TotalSeconds} s");
     }
 
     private void PostToEveryLoop(Action<EventLoop, int> change)

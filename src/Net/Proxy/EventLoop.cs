@@ -6,7 +6,7 @@ using HaActors.Net.Proxy.Http2;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>What an event belongs to; the low bits of a token.</summary>
+/// <summary>The kind of object that an event belongs to, stored in the low bits of an epoll token.</summary>
 internal enum TokenKind
 {
     Wake,
@@ -16,24 +16,24 @@ internal enum TokenKind
     Server,
 }
 
-/// <summary>Something that lets others have their turn.</summary>
-internal interface IYielding
+/// <summary>Work that yields to other sessions and continues later.</summary>
+internal interface IResumable
 {
-    /// <summary>The others had their turn.</summary>
+    /// <summary>Continues after the other sessions have had their turn.</summary>
     void Resume();
 }
 
 /// <summary>
-/// One thread with one epoll instance. Everything that it reaches belongs to it alone, so it takes no lock; changes from outside are
-/// queued and run between events.
+/// One thread with one epoll instance. The loop owns everything it accesses, so it takes no locks. Changes from other threads are queued
+/// and run between events.
 /// </summary>
 internal sealed class EventLoop
 {
     private const int EventsPerWait = 256;
     private const int KindBits = 3;
-    private const int MostLoops = 64;
+    private const int MaxLoops = 64;
 
-    // Frames for a client wait for others while there are events, but for no more than these, which take about 10 µs each.
+    // Outgoing client frames are batched while events keep arriving, but for at most this many events of about 10 µs each.
     private const int EventsPerFlush = 32;
 
     private readonly ConcurrentQueue<Action<EventLoop>> _changes = new();
@@ -41,37 +41,38 @@ internal sealed class EventLoop
     private readonly Thread _thread;
     private readonly SessionRing? _log;
     private readonly int _logSample;
-    private readonly int _mostIdle;
+    private readonly int _maxIdle;
     private readonly List<Listener?> _listeners = [];
     private readonly ConcurrentDictionary<string, LoopBackend> _backends = [];
-    private List<IYielding> _yielded = [];
-    private List<IYielding> _resumed = [];
-    private Moderation _all = new(worthwhile: 5);           // more than four requests of one client that waits for their answers
-    private Moderation _answers = new(worthwhile: 4);       // while frames wait: one of them has its answer
+    private List<IResumable> _yielded = [];
+    private List<IResumable> _resumed = [];
+    private EventCoalescer _coalescer = new(minBatchSize: 5);           // more than four requests of one client that waits for their responses
+    // used while frames are held back, when one of the requests already has its response
+    private EventCoalescer _responseCoalescer = new(minBatchSize: 4);
     private bool _stopping;
     private long _sessions;
     private int _sampled;
 
-    /// <param name="index">Number of the loop, from 0.</param>
-    /// <param name="log">Null: ended sessions are not logged.</param>
-    /// <param name="bufferSize">As <see cref="LoopMemory.BufferSize"/>.</param>
-    public EventLoop(int index, SessionLog? log, DescriptorShares shares, int bufferSize, MemoryBudget budget, ViolationLog violations)
+    /// <param name="index">The zero-based index of the loop.</param>
+    /// <param name="log">Null if ended sessions are not logged.</param>
+    /// <param name="bufferSize">See <see cref="LoopMemory.BufferSize"/>.</param>
+    public EventLoop(int index, SessionLog? log, DescriptorBudget shares, int bufferSize, MemoryBudget budget, ViolationLog violations)
     {
-        (Memory, _mostIdle) = (new LoopMemory(shares.Pipes, bufferSize), shares.IdleConnections);
-        Messages = new HttpMessages(bufferSize);
-        (_log, _logSample) = (log?.Open(), log?.Sample ?? 1);
+        (Memory, _maxIdle) = (new LoopMemory(shares.Pipes, bufferSize), shares.IdleConnections);
+        Messages = new HttpWorkspace(bufferSize);
+        (_log, _logSample) = (log?.CreateRing(), log?.Sample ?? 1);
         Index = index;
         Epoll = new Epoll(EventsPerWait);
         Wheel = new TimerWheel(Now);
         TcpSessions = new SocketTable<TcpSession>(index => new TcpSession(this, index));
         HttpSessions = new SocketTable<HttpSession>(index => new HttpSession(this, index));
-        Streams = new LoopStreams(this, budget, violations);
+        Streams = new Http2LoopState(this, budget, violations);
         ServerConnections = new SocketTable<ServerConnection>(index => new ServerConnection(this, index));
         Epoll.Add(_wake.Fd, EpollEvents.In, Token(TokenKind.Wake, 0));
         _thread = new Thread(Run) { Name = $"ha-loop-{index}", IsBackground = true };
     }
 
-    /// <summary>Number among the loops of the data plane, from 0.</summary>
+    /// <summary>The zero-based index of this loop in the data plane.</summary>
     public int Index { get; }
 
     public Epoll Epoll { get; }
@@ -84,28 +85,28 @@ internal sealed class EventLoop
 
     public SocketTable<HttpSession> HttpSessions { get; }
 
-    /// <summary>What sessions of HTTP/2 share.</summary>
-    public LoopStreams Streams { get; }
+    /// <summary>The state shared by this loop's HTTP/2 sessions.</summary>
+    public Http2LoopState Streams { get; }
 
-    /// <summary>In use and idle, of both modes.</summary>
+    /// <summary>The active and idle server connections of both modes.</summary>
     public SocketTable<ServerConnection> ServerConnections { get; }
 
-    /// <summary>Those of <see cref="ServerConnections"/> that are idle.</summary>
+    /// <summary>The number of idle <see cref="ServerConnections"/>.</summary>
     public int IdleConnections { get; set; }
 
-    /// <summary>Whether one more may be: they take descriptors, which clients need more.</summary>
-    public bool KeepsIdle => IdleConnections < _mostIdle;
+    /// <summary>True if another idle connection may be kept. Idle connections use descriptors, for which clients have priority.</summary>
+    public bool CanKeepIdle => IdleConnections < _maxIdle;
 
-    /// <summary>For the sessions of mode http.</summary>
-    public HttpMessages Messages { get; }
+    /// <summary>The parsers and pools shared by this loop's HTTP sessions.</summary>
+    public HttpWorkspace Messages { get; }
 
-    /// <summary>What rules count of clients; the same for all loops.</summary>
-    public RateBook Rates { get; init; } = new();
+    /// <summary>The per-client rates that rules track. Shared by all loops.</summary>
+    public RateTableRegistry Rates { get; init; } = new();
 
-    /// <summary>Milliseconds on the system's coarse monotonic clock, read once per turn.</summary>
+    /// <summary>Milliseconds on the system's coarse monotonic clock, read once per iteration.</summary>
     public long Now { get; private set; } = Environment.TickCount64;
 
-    /// <summary>What <see cref="IDataPlane.SetStopping"/> said last.</summary>
+    /// <summary>The last value passed to <see cref="IDataPlane.SetStopping"/>.</summary>
     public bool IsNodeStopping { get; set; }
 
     public static uint Token(TokenKind kind, int index) => ((uint)index << KindBits) | (uint)kind;
@@ -128,8 +129,8 @@ internal sealed class EventLoop
     }
 
     /// <summary>
-    /// The backend of a name, made on first use: a frontend may be opened before its pool is known. May be called from any thread; what it
-    /// returns is the loop's.
+    /// Returns the named backend and creates it on first use, because a frontend may open before its pool is known. Callable from any
+    /// thread, but the result belongs to the loop.
     /// </summary>
     public LoopBackend Backend(string name) => _backends.GetOrAdd(name, static (name, loop) => new LoopBackend(loop, name), this);
 
@@ -174,18 +175,18 @@ internal sealed class EventLoop
         if (!frontend.IsClosed)
             return;
         foreach (var session in HttpSessions.All)
-            session.EndIdle(frontend);
+            session.CloseWhenIdle(frontend);
     }
 
-    /// <summary>A number that no other session of the process has.</summary>
-    public long NextSession() => (_sessions++ * MostLoops) + Index + 1;
+    /// <summary>Returns a session ID that is unique within the process.</summary>
+    public long NextSessionId() => (_sessions++ * MaxLoops) + Index + 1;
 
-    /// <summary>Ends the sessions that are meant.</summary>
-    /// <returns>How many there were.</returns>
-    public int Kill(SessionFilter which, SessionOutcome outcome)
+    /// <summary>Ends the sessions that match the filter.</summary>
+    /// <returns>The number of sessions ended.</returns>
+    public int Kill(SessionFilter filter, SessionOutcome outcome)
     {
         var killed = 0;
-        foreach (var session in Sessions.Where(session => session.Matches(which)))
+        foreach (var session in Sessions.Where(session => session.Matches(filter)))
         {
             session.Kill(outcome);
             killed++;
@@ -194,22 +195,24 @@ internal sealed class EventLoop
         return killed;
     }
 
-    /// <summary>Adds the sessions that are meant to a list.</summary>
-    public void List(SessionFilter which, int most, ConcurrentBag<SessionInfo> into)
+    /// <summary>Adds the sessions that match the filter to a collection.</summary>
+    public void List(SessionFilter filter, int max, ConcurrentBag<SessionInfo> into)
     {
-        foreach (var session in Sessions.Where(session => session.Matches(which)).Take(most))
+        foreach (var session in Sessions.Where(session => session.Matches(filter)).Take(max))
             into.Add(session.Describe(Now));
     }
 
-    /// <summary>Whether anybody wants to know what ends.</summary>
+    /// <summary>True if a session log is configured.</summary>
     public bool HasLog => _log is not null;
 
-    /// <summary>Whether what has just ended is to be logged: all that did not end well, and a sample of the rest.</summary>
-    public bool Logs(bool well)
+    /// <summary>
+    /// Decides whether to log a session or request that has just ended. All failures are logged, and a sample of the rest.
+    /// </summary>
+    public bool SampleForLog(bool succeeded)
     {
         if (_log is null)
             return false;
-        if (!well)
+        if (!succeeded)
             return true;
         if (++_sampled < _logSample)
             return false;
@@ -217,27 +220,27 @@ internal sealed class EventLoop
         return true;
     }
 
-    /// <summary>Logs an ended session or request, after <see cref="Logs"/>.</summary>
+    /// <summary>Logs an ended session or request, after <see cref="SampleForLog"/>.</summary>
     public void Log(in SessionRecord record, ReadOnlySpan<byte> text) => _log!.Add(record, text);
 
-    /// <summary>Has somebody go on after the others had their turn.</summary>
-    public void RunAgain(IYielding each) => _yielded.Add(each);
+    /// <summary>Schedules work to continue after the other sessions have had their turn.</summary>
+    public void ScheduleResume(IResumable each) => _yielded.Add(each);
 
     private IEnumerable<Session> Sessions => TcpSessions.All.Concat<Session>(HttpSessions.All).Concat(Streams.Sessions.All);
 
     private void Run()
     {
-        var dealt = 0;      // events since frames began to wait
+        var eventsSinceFlush = 0;      // events since frames were first held back
         while (!_stopping)
         {
-            var count = TakeEvents();
+            var count = WaitForEvents();
             Now = Environment.TickCount64;
             for (var i = 0; i < count; i++)
                 Dispatch(Epoll.TokenAt(i), Epoll.EventsAt(i));
             Resume();
             Wheel.Advance(Now);
-            dealt = Streams.HoldsBack ? dealt + count : count;
-            Streams.Flush(mayHoldBack: count > 0 && dealt < EventsPerFlush);
+            eventsSinceFlush = Streams.HasPendingFlush ? eventsSinceFlush + count : count;
+            Streams.Flush(mayHoldBack: count > 0 && eventsSinceFlush < EventsPerFlush);
             TcpSessions.Recycle();
             HttpSessions.Recycle();
             Streams.Sessions.Recycle();
@@ -247,17 +250,17 @@ internal sealed class EventLoop
         CloseAll();
     }
 
-    /// <summary>Waits until there is something to do.</summary>
-    /// <returns>How many events there are.</returns>
-    private int TakeEvents()
+    /// <summary>Waits until there is work.</summary>
+    /// <returns>The number of events.</returns>
+    private int WaitForEvents()
     {
         if (_yielded.Count > 0)
             return Epoll.Wait(0);
-        // How much comes while frames wait says nothing of the rest of the time.
-        var holdsBack = Streams.HoldsBack;
-        ref var moderation = ref holdsBack ? ref _answers : ref _all;
-        var count = moderation.Gathers ? Epoll.Gather() : Epoll.Wait(holdsBack ? 0 : Wheel.TimeoutMilliseconds(Now));
-        moderation.Take(count);
+        // The event rate while frames are held back does not predict the rate at other times, so each is tracked separately.
+        var holdsBack = Streams.HasPendingFlush;
+        ref var coalescer = ref holdsBack ? ref _responseCoalescer : ref _coalescer;
+        var count = coalescer.IsCoalescing ? Epoll.Gather() : Epoll.Wait(holdsBack ? 0 : Wheel.TimeoutMilliseconds(Now));
+        coalescer.RecordBatch(count);
         return count;
     }
 
@@ -267,10 +270,10 @@ internal sealed class EventLoop
         switch ((TokenKind)(token & ((1 << KindBits) - 1)))
         {
             case TokenKind.TcpClient:
-                TcpSessions[index].OnClient(events);
+                TcpSessions[index].OnClientEvent(events);
                 break;
             case TokenKind.HttpClient:
-                HttpSessions[index].OnClient(events);
+                HttpSessions[index].OnClientEvent(events);
                 break;
             case TokenKind.Server:
                 ServerConnections[index].OnEvent(events);

@@ -3,28 +3,25 @@ using HaActors.Net.Proxy.Http;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// One exchange with a backend, the only way to a server for both modes: gets a place at one and a connection to it, tries again where that fails,
-/// gives both back, and knows what is counted and logged of it. A session of mode tcp has one, one of HTTP/1 one after another with the same
-/// object. Times are the loop's, in milliseconds; -1: it did not come to that. Used by the loop's thread.
+/// One exchange with a backend, and the only path to a server in both modes. It acquires a server slot and a connection, retries on
+/// failure, releases both, and holds the data for counters and logs. A TCP session has one exchange; an HTTP/1 session reuses the object
+/// for each request. Times are loop time in milliseconds; -1 means that the step was not reached. Used only on the loop's thread.
 /// </summary>
 /// <remarks>
-/// state      | event           | next
-/// None       | Ask             | Connecting, or Open over a connection that is there; Queued if all servers are full
-/// Queued     | a place         | as after Ask
-/// Connecting | connected       | Open
-/// Connecting | error, timer    | as after Ask, with another server; Pausing before the same one
-/// Pausing    | timer           | Connecting
-/// any        | Leave           | None
-/// Where it cannot go on, it stays and has a <see cref="Failure"/>.
+/// Transitions: <list type="bullet"> <item>None, on AcquireServer: Connecting; Open if a connection is reused; Queued if all servers are
+/// full.</item> <item>Queued, on a free slot: as for AcquireServer.</item> <item>Connecting, once connected: Open.</item> <item>Connecting,
+/// on error or timeout: as for AcquireServer with another server, or Pausing before retrying the same one.</item> <item>Pausing, on the
+/// timer: Connecting.</item> <item>Any state, on Release: None.</item> </list> If the exchange cannot continue, it keeps its state and sets
+/// <see cref="Failure"/>.
 /// </remarks>
-/// <param name="reuse">Mode http: the connections that are there already; null: mode tcp.</param>
+/// <param name="reuse">The source of reusable connections in mode http; null in mode tcp.</param>
 internal sealed class Exchange(Session session, IExchangeOwner owner, ConnectionReuse? reuse) : WheelTimer
 {
-    private StickLookup? _stick;    // made for the first backend with a table
+    private StickLookup? _stick;    // created for the first backend with a stick table
     private long _deadline;
-    private int _earlyBytes;        // from the client, before there was a server
-    private ushort _attempts;       // small, as are others: every idle session has them
-    private bool _isCounted;        // among the sessions of the server
+    private int _earlyBytes;        // received from the client before a server was connected
+    private ushort _attempts;       // narrow, like other fields, because every idle session has them
+    private bool _isCounted;        // counted as a session of the server
 
     public Session Session => session;
 
@@ -34,62 +31,67 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
 
     public ExchangeState State { get; private set; }
 
-    /// <summary>Why there is no server to be had; null: nothing stands in the way.</summary>
+    /// <summary>The reason why no server could be acquired, or null if there has been no failure.</summary>
     public SessionOutcome? Failure { get; private set; }
 
-    /// <summary>Made when it first has to wait.</summary>
+    /// <summary>Created the first time the exchange is queued.</summary>
     public QueueTicket? Ticket { get; set; }
 
-    /// <summary>Where the server is to be from. Set before <see cref="Ask"/>.</summary>
+    /// <summary>The backend that supplies the server. Set before <see cref="AcquireServer"/>.</summary>
     public LoopBackend? Backend { get; set; }
 
     /// <summary>The last server that was tried.</summary>
     public LoopServer? Server { get; private set; }
 
-    /// <summary>Whether a place at <see cref="Server"/> is taken.</summary>
-    public bool HasPlace { get; private set; }
+    /// <summary>True if the exchange holds a slot on <see cref="Server"/>.</summary>
+    public bool HasSlot { get; private set; }
 
-    /// <summary>Null: there is none, not even one that is being made.</summary>
+    /// <summary>The server connection, or null if none is open or being opened.</summary>
     public ServerConnection? Connection { get; private set; }
 
-    /// <summary>What the backend's algorithm tells sessions apart by, if it does.</summary>
+    /// <summary>The hash of the balancing key, if the backend's algorithm uses one.</summary>
     public ulong Hash { get; private set; }
 
-    /// <summary>For lists and logs.</summary>
-    public ServerSearch Search;
+    /// <summary>Timings and retries of the server selection, for session listings and logs.</summary>
+    public ServerSelectionStats Search;
 
-    /// <summary>The client has finished sending before there is a server, and the backend takes that for having left (HAProxy <c>option abortonclose</c>).</summary>
-    public bool IsGivenUp => session.Client.HungUp && Backend is { Settings.Balancing.AbortOnClose: true };
+    /// <summary>
+    /// True if the client half-closed before a server was connected and the backend treats that as an abort (HAProxy <c>option
+    /// abortonclose</c>).
+    /// </summary>
+    public bool IsAbandoned => session.Client.HungUp && Backend is { Settings.Balancing.AbortOnClose: true };
 
-    /// <summary>While it is not open.</summary>
+    /// <summary>The session phase while the exchange is not open.</summary>
     public SessionPhase Phase => State == ExchangeState.Queued ? SessionPhase.Queue : SessionPhase.Connect;
 
-    /// <summary>Forgets the request or the session before.</summary>
+    /// <summary>Clears the state of the previous request or session.</summary>
     public void Reset() =>
-        (State, Failure, Backend, Server, Search, _earlyBytes) = (ExchangeState.None, null, null, null, ServerSearch.None, 0);
+        (State, Failure, Backend, Server, Search, _earlyBytes) = (ExchangeState.None, null, null, null, ServerSelectionStats.None, 0);
 
-    /// <summary>Looks for the server that the client is bound to by its address, or by a header or cookie of its request.</summary>
-    /// <param name="head">Null: mode tcp, there is only the address.</param>
-    public void FindBound(RequestHead? head, ReadOnlySpan<byte> bytes)
+    /// <summary>Looks up the client's server in the stick table, by source address, header or cookie.</summary>
+    /// <param name="head">Null in mode tcp, where only the address is available.</param>
+    public void FindStickyServer(RequestHead? head, ReadOnlySpan<byte> bytes)
     {
         if (_stick is not null || Backend!.Stick is not null)
-            (_stick ??= new StickLookup()).Find(Backend!, session.Introduction.Source, head, bytes);
+            (_stick ??= new StickLookup()).Find(Backend!, session.Endpoints.Source, head, bytes);
     }
 
-    /// <summary>Gets a place at a server and a connection to it. How far it came at once is to be seen afterwards; the owner hears of the rest.</summary>
-    /// <param name="bound">The server that a cookie names; null: none.</param>
-    public void Ask(ulong hash, LoopServer? bound = null)
+    /// <summary>
+    /// Acquires a server slot and a connection. The state shows any synchronous progress; the owner is notified of later progress.
+    /// </summary>
+    /// <param name="bound">The server named by a persistence cookie, or null.</param>
+    public void AcquireServer(ulong hash, LoopServer? bound = null)
     {
         (Hash, _attempts) = (hash, 0);
-        bound ??= reuse?.BoundBy(Backend!) ?? _stick?.Server;
-        Connect(Backend!.Take(hash, null, bound, out var wanted) ?? Backend.Queue(this, null, wanted), SessionOutcome.NoServer);
+        bound ??= reuse?.GetPinnedServer(Backend!) ?? _stick?.Server;
+        Connect(Backend!.TryAcquireSlot(hash, null, bound, out var wanted) ?? Backend.EnqueueOrAcquire(this, null, wanted), SessionOutcome.NoServer);
     }
 
-    /// <summary>A place has become free, and is taken for this exchange.</summary>
-    public void Granted(LoopServer server)
+    /// <summary>Called when a slot has become free and has been reserved for this exchange.</summary>
+    public void OnSlotGranted(LoopServer server)
     {
         Connect(server, SessionOutcome.NoServer);
-        owner.Move();
+        owner.Process();
     }
 
     public override void Expire()
@@ -101,33 +103,33 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         }
 
         if (State == ExchangeState.Queued)
-            GiveUp(SessionOutcome.QueueTimeout);
+            Fail(SessionOutcome.QueueTimeout);
         else if (State == ExchangeState.Pausing)
             Connect(Server, SessionOutcome.NoServer);
         else
-            TryAgain(SessionOutcome.ConnectTimeout);
-        owner.Move();
+            RetryOrFail(SessionOutcome.ConnectTimeout);
+        owner.Process();
     }
 
-    /// <summary>A connection that had carried requests before was dead when this one came: makes a new one.</summary>
+    /// <summary>Opens a new connection after a reused one turned out to be dead.</summary>
     public void Reconnect()
     {
         CloseConnection();
-        Connect(Server, SessionOutcome.NoServer, anew: true);
+        Connect(Server, SessionOutcome.NoServer, forceNew: true);
     }
 
     /// <summary>Counts bytes from and to the client.</summary>
-    public void Count(long bytesIn, long bytesOut)
+    public void CountBytes(long bytesIn, long bytesOut)
     {
-        session.Count(bytesIn, bytesOut);
+        session.CountBytes(bytesIn, bytesOut);
         if (_isCounted)
-            Server!.Count(bytesIn, bytesOut);
+            Server!.CountBytes(bytesIn, bytesOut);
         else
             _earlyBytes += (int)bytesIn;
     }
 
-    /// <summary>Ends the connection, or the wait for one. A place stays taken.</summary>
-    /// <param name="abort">With RST.</param>
+    /// <summary>Closes the connection or stops waiting for one. Keeps the slot.</summary>
+    /// <param name="abort">True to close with RST.</param>
     public void Disconnect(bool abort)
     {
         StopWaiting();
@@ -135,30 +137,32 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         Connection = null;
     }
 
-    /// <summary>The server has said all that it was asked for: leaves it, and its connection to the next request.</summary>
-    /// <param name="clientGoesOn">That may be one of the same client.</param>
-    public void Finish(bool clientGoesOn)
+    /// <summary>Releases the server after a complete response and keeps the connection for the next request.</summary>
+    /// <param name="clientKeepAlive">True if the next request may come from the same client.</param>
+    public void Finish(bool clientKeepAlive)
     {
-        reuse!.Return(Connection!, clientGoesOn);
+        reuse!.Return(Connection!, clientKeepAlive);
         Connection = null;
-        Leave();
+        Release();
     }
 
-    /// <summary>Gives back all that it has of a server.</summary>
-    public void Leave()
+    /// <summary>Releases the queue position, the connection and the slot.</summary>
+    public void Release()
     {
         StopWaiting();
         CloseConnection();
         State = ExchangeState.None;
-        GiveBack();
+        ReleaseSlot();
     }
 
     private EventLoop Loop => session.Client.Loop;
 
     /// <summary>Gets a connection to a server.</summary>
-    /// <param name="server">At which a place is taken; null: waits for one in its queue, or gives up if it is in none.</param>
-    /// <param name="anew">None that is there already.</param>
-    private void Connect(LoopServer? server, SessionOutcome ifNone, bool anew = false)
+    /// <param name="server">
+    /// The server on which a slot is held. If null, the exchange waits in its queue, or fails if it is not queued.
+    /// </param>
+    /// <param name="forceNew">True to skip connection reuse.</param>
+    private void Connect(LoopServer? server, SessionOutcome ifNone, bool forceNew = false)
     {
         State = server is null && Ticket?.Queue is not null ? ExchangeState.Queued : ExchangeState.Connecting;
         if (server is null)
@@ -166,18 +170,18 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
             if (State == ExchangeState.Queued)
                 SetTimer((long)Backend!.Settings.Balancing.QueueTimeout.TotalMilliseconds);
             else
-                GiveUp(ifNone);
+                Fail(ifNone);
             return;
         }
 
-        (Server, HasPlace) = (server, true);
+        (Server, HasSlot) = (server, true);
         if (Search.Assigned < 0)
             Search.Assigned = Loop.Now;
-        Connection = anew ? null : reuse?.Take(server, this);
+        Connection = forceNew ? null : reuse?.TryAcquire(server, this);
         if (Connection is not null)
         {
             server.CountReuse();
-            GoOn(ConnectResult.Connected);
+            ContinueConnect(ConnectResult.Connected);
             return;
         }
 
@@ -185,17 +189,17 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         server.CountAttempt();
         SetTimer(this.ConnectTimeout());
         Connection = Loop.ServerConnections.Rent();
-        GoOn(Connection.Connect(server, this, session.Introduction.Source));
+        ContinueConnect(Connection.Connect(server, this, session.Endpoints.Source));
     }
 
-    /// <summary>The connection has come so far: the owner may speak, or something else is tried.</summary>
-    public void GoOn(ConnectResult result)
+    /// <summary>Handles the result of a connection attempt: notifies the owner, retries or fails.</summary>
+    public void ContinueConnect(ConnectResult result)
     {
         switch (result)
         {
             case ConnectResult.Connected:
-                if (reuse is not null && Server!.SpeaksHttp2 && !Connection!.IsStream)
-                    Connection = Connection.Share(this);
+                if (reuse is not null && Server!.UsesHttp2 && !Connection!.IsStream)
+                    Connection = Connection.StartHttp2(this);
                 State = ExchangeState.Open;
                 Search.Connected = Connection!.LastActive = Loop.Now;
                 Loop.Wheel.Cancel(this);
@@ -203,29 +207,29 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
                 {
                     _isCounted = true;
                     Server!.CountSession(Loop.Now);
-                    Server.Count(_earlyBytes, 0);
+                    Server.CountBytes(_earlyBytes, 0);
                 }
 
-                _stick?.Note(Server!);
-                owner.Opened();
+                _stick?.RecordServer(Server!);
+                owner.OnConnected();
                 break;
             case ConnectResult.Refused:
-                TryAgain(SessionOutcome.ConnectFailed);
+                RetryOrFail(SessionOutcome.ConnectFailed);
                 break;
             case ConnectResult.HandshakeFailed:
-                TryAgain(SessionOutcome.ServerHandshakeFailed);
+                RetryOrFail(SessionOutcome.ServerHandshakeFailed);
                 break;
             case ConnectResult.NoResources:
-                GiveUp(SessionOutcome.NoResources);
+                Fail(SessionOutcome.NoResources);
                 break;
             case ConnectResult.NoPort:
-                TryAgain(SessionOutcome.NoResources);
+                RetryOrFail(SessionOutcome.NoResources);
                 break;
         }
     }
 
-    /// <summary>The attempt has failed: asks another server, or the same one later, or gives up.</summary>
-    private void TryAgain(SessionOutcome outcome)
+    /// <summary>Handles a failed attempt: tries another server, retries the same one after a pause, or fails.</summary>
+    private void RetryOrFail(SessionOutcome outcome)
     {
         var failed = Server!;
         CloseConnection();
@@ -233,16 +237,16 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
             failed.Counters.Add(ServerCounter.NoPorts, 1);
         else
             failed.CountFailure(isRequest: reuse is not null);
-        var next = Backend!.Settings.Balancing.After(_attempts);
+        var next = Backend!.Settings.Balancing.NextAttemptAfter(_attempts);
         if (next == NextAttempt.None)
         {
-            GiveUp(outcome);
+            Fail(outcome);
             return;
         }
         else if (next == NextAttempt.Elsewhere)
         {
-            GiveBack();
-            var other = Backend.Take(Hash, failed, null, out var wanted) ?? Backend.Queue(this, failed, wanted);
+            ReleaseSlot();
+            var other = Backend.TryAcquireSlot(Hash, failed, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, failed, wanted);
             if (!ReferenceEquals(other, failed))
             {
                 if (other is not null)
@@ -255,7 +259,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
                 return;
             }
 
-            HasPlace = true;
+            HasSlot = true;
         }
 
         State = ExchangeState.Pausing;
@@ -264,7 +268,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         SetTimer(Math.Min(RetryPolicy.PauseMilliseconds, this.ConnectTimeout()));
     }
 
-    private void GiveUp(SessionOutcome outcome)
+    private void Fail(SessionOutcome outcome)
     {
         Failure = outcome;
         Loop.Wheel.Cancel(this);
@@ -290,13 +294,13 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         Connection = null;
     }
 
-    private void GiveBack()
+    private void ReleaseSlot()
     {
-        if (!HasPlace)
+        if (!HasSlot)
             return;
         if (_isCounted)
             Server!.Counters.Add(ServerCounter.Ended, 1);
-        HasPlace = _isCounted = false;
-        Server!.Leave();
+        HasSlot = _isCounted = false;
+        Server!.ReleaseSlot();
     }
 }

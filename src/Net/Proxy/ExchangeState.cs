@@ -1,30 +1,34 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>How far an <see cref="Exchange"/> is.</summary>
+/// <summary>The state of an <see cref="Exchange"/>.</summary>
 internal enum ExchangeState : byte
 {
-    /// <summary>Nobody has asked for a server, or all is given back.</summary>
+    /// <summary>No server has been requested, or everything has been released.</summary>
     None,
 
-    /// <summary>Waits for a place at a server.</summary>
+    /// <summary>Waiting for a server slot.</summary>
     Queued,
 
-    /// <summary>Waits before it asks the server again that has just failed.</summary>
+    /// <summary>Waiting before retrying the server that has just failed.</summary>
     Pausing,
 
-    /// <summary>With TLS, up to the end of the handshake.</summary>
+    /// <summary>Connecting to the server, including the TLS handshake.</summary>
     Connecting,
 
-    /// <summary>The owner may speak with the server.</summary>
+    /// <summary>The owner may use the server connection.</summary>
     Open,
 }
 
-/// <summary>Whoever has an exchange: a session, or one of several requests that it has under way.</summary>
+/// <summary>The owner of an exchange: a session, or one of its requests in progress.</summary>
 internal interface IExchangeOwner
 {
-    /// <summary>It may speak with the server, and says what it has to say first. <see cref="Move"/> follows.</summary>
-    void Opened();
+    /// <summary>
+    /// Called when the server connection is ready, so the owner can send its initial data. A call of <see cref="Process"/> follows.
+    /// </summary>
+    void OnConnected();
 
-    /// <summary>Does what can be done now: the exchange has got on or failed, or something happened on its connection to the server.</summary>
-    void Move();
+    /// <summary>
+    /// Makes as much progress as possible. Called when the exchange advances or fails, or its server connection has an event.
+    /// </summary>
+    void Process();
 }

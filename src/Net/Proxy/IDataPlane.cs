@@ -6,16 +6,18 @@ using HaActors.Net.Proxy.Tls;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// The proxy as its owners see it. Payload stays behind this interface. Every method may be called from any thread; changes
-/// reach the loops as messages and are in force for the next connection.
+/// The control interface of the proxy. No payload crosses it. Every method may be called from any thread; changes are posted to the loops
+/// and apply from the next connection.
 /// </summary>
 public interface IDataPlane : IDisposable
 {
-    /// <summary>Binds and listens on every endpoint of the frontend, on every loop. Opening an open one again with other settings adapts it.</summary>
-    /// <exception cref="ListenException">An endpoint cannot be bound; nothing of the frontend is left open then.</exception>
+    /// <summary>
+    /// Binds and listens on every endpoint of the frontend, on every loop. If the frontend is already open, applies the new settings.
+    /// </summary>
+    /// <exception cref="ListenException">An endpoint cannot be bound. No socket of the frontend is then left open.</exception>
     void OpenFrontend(FrontendSettings frontend);
 
-    /// <summary>Stops listening. Open sessions go on until they end or are killed.</summary>
+    /// <summary>Stops listening. Open sessions continue until they end or are killed.</summary>
     void CloseFrontend(string frontend);
 
     /// <summary>
@@ -28,71 +30,74 @@ public interface IDataPlane : IDisposable
     void ReleaseBinds();
 
     /// <summary>Replaces the servers that new connections of a backend may use.</summary>
-    /// <exception cref="ListenException">A file for TLS with its servers cannot be used; the former servers stay.</exception>
+    /// <exception cref="ListenException">A TLS file for the servers cannot be used. The previous servers remain.</exception>
     void ReplacePool(ServerPool pool);
 
-    /// <summary>Whether the node wants no more clients, as it is drained or stops. All go on being served; conditions can ask for it.</summary>
+    /// <summary>Marks the node as draining or stopping. All clients are still served; rule conditions can test the flag.</summary>
     void SetStopping(bool isStopping);
 
-    /// <summary>Ends the sessions that are meant, with RST to both sides.</summary>
-    /// <param name="outcome"><see cref="SessionOutcome.Killed"/>, or <see cref="SessionOutcome.ServerDown"/> when a server's sessions are cut because it is down.</param>
-    /// <returns>How many there were.</returns>
-    int KillSessions(SessionFilter which, SessionOutcome outcome = SessionOutcome.Killed);
+    /// <summary>Ends the matching sessions with RST to both sides.</summary>
+    /// <param name="outcome">
+    /// <see cref="SessionOutcome.Killed"/>, or <see cref="SessionOutcome.ServerDown"/> when the sessions are ended because their server is
+    /// down.
+    /// </param>
+    /// <returns>The number of sessions ended.</returns>
+    int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed);
 
-    /// <summary>The open sessions that are meant.</summary>
-    /// <param name="most">No more than these.</param>
-    ImmutableArray<SessionInfo> Sessions(SessionFilter which, int most);
+    /// <summary>Lists the matching open sessions.</summary>
+    /// <param name="max">The maximum number to return.</param>
+    ImmutableArray<SessionInfo> Sessions(SessionFilter filter, int max);
 
-    /// <summary>What this node's sessions noted in stick tables since the last call.</summary>
-    /// <param name="most">About so many at once; the rest follows with the next call.</param>
-    IReadOnlyList<StickEntry> TakeStickChanges(int most);
+    /// <summary>Returns the stick table entries that this node's sessions changed since the last call.</summary>
+    /// <param name="max">The approximate maximum; the next call returns the rest.</param>
+    IReadOnlyList<StickEntry> TakeStickChanges(int max);
 
-    /// <summary>Entries of stick tables, in no particular order.</summary>
-    /// <param name="backend">Null: of all.</param>
-    /// <param name="most">At least 8.</param>
-    StickPage ReadStick(string? backend, StickCursor from, int most);
+    /// <summary>Reads a page of stick table entries, in no particular order.</summary>
+    /// <param name="backend">Null for all backends.</param>
+    /// <param name="max">The page size, at least 8.</param>
+    StickPage ReadStick(string? backend, StickCursor from, int max);
 
-    /// <summary>Takes in entries of other nodes, where they are later. The order in which that happens does not matter.</summary>
-    /// <returns>Those of backends that have no table here, or not yet.</returns>
+    /// <summary>Merges entries from other nodes; the newer entry wins. The result does not depend on the order of merges.</summary>
+    /// <returns>The entries of backends that have no table on this node, or none yet.</returns>
     IReadOnlyList<StickEntry> MergeStick(IReadOnlyCollection<StickEntry> entries);
 
     IReadOnlyList<StickTableInfo> StickTables();
 
-    /// <summary>What is known of clients that do too much.</summary>
+    /// <summary>The client limits and bans.</summary>
     ClientGuard Guard { get; }
 
     /// <summary>The keys of TLS session tickets, for all frontends.</summary>
     TicketKeyRing TicketKeys { get; }
 
-    /// <summary>Begins anew with what was the most or the longest; counts go on.</summary>
-    void ForgetMost();
+    /// <summary>Resets the peak values and maximum times. Cumulative counters are not affected.</summary>
+    void ResetPeaks();
 
     /// <summary>Counters of every frontend, backend and server. Reads memory of the loops without stopping them.</summary>
     DataPlaneCounters Read();
 }
 
-/// <summary>A listening socket could not be had; <see cref="Exception.Message"/> is one sentence for the operator.</summary>
+/// <summary>A listening socket could not be opened. <see cref="Exception.Message"/> is one sentence for the operator.</summary>
 public sealed class ListenException(string message, int errno) : Exception(message)
 {
     /// <summary>Linux error number, errno(3).</summary>
     public int Errno { get; } = errno;
 }
 
-/// <summary>One reading of all traffic counters.</summary>
+/// <summary>A snapshot of all traffic counters.</summary>
 public sealed record DataPlaneCounters(
     ImmutableArray<FrontendCounters> Frontends,
     ImmutableArray<BackendCounters> Backends)
 {
-    /// <summary>Of all backends.</summary>
+    /// <summary>The servers of all backends.</summary>
     public ImmutableArray<ServerCounters> Servers => [.. Backends.SelectMany(backend => backend.Servers)];
 
-    /// <summary>Lines of the session log that were lost, since start, because it could not keep up or its target did not take them.</summary>
+    /// <summary>Session log lines lost since startup, because the log could not keep up or its target rejected them.</summary>
     public long LostLogLines { get; init; }
 
-    /// <summary>Pipes through which sessions pass bytes on now.</summary>
+    /// <summary>The pipes that sessions currently use for splicing.</summary>
     public int Pipes { get; init; }
 
-    /// <summary>Sessions that all frontends together can have at once, as the process may have no more than <see cref="Descriptors"/>.</summary>
+    /// <summary>The maximum number of concurrent sessions across all frontends, as limited by <see cref="Descriptors"/>.</summary>
     public int Places { get; init; }
     public int Descriptors { get; init; }
 
@@ -105,54 +110,58 @@ public sealed record DataPlaneCounters(
 }
 
 /// <summary>Traffic of one backend through this node.</summary>
-/// <param name="Waiting">Sessions that wait for any server.</param>
+/// <param name="Waiting">Sessions in the backend's queue.</param>
 public sealed record BackendCounters(string Backend, long Waiting)
 {
-    /// <summary>Until this node has used one of them, each reading has the same array.</summary>
+    /// <summary>Every snapshot has the same array until this node has used one of the servers.</summary>
     public ImmutableArray<ServerCounters> Servers { get; init; } = [];
 
-    /// <summary>Most that waited at once.</summary>
+    /// <summary>The peak queue length.</summary>
     public long MostWaiting { get; init; }
 
-    /// <summary>Sessions that began in the last second, and in the busiest one.</summary>
+    /// <summary>Sessions started in the last second. The next property is the peak.</summary>
     public long Rate { get; init; }
     public long MostRate { get; init; }
 
-    /// <summary>Of all its servers, and of what the proxy answered in their place.</summary>
+    /// <summary>Covers all servers, and the responses that the proxy sent in their place.</summary>
     public ExchangeCounters Exchanges { get; init; } = ExchangeCounters.None;
 }
 
 /// <summary>Traffic of one frontend through this node.</summary>
-/// <param name="Sessions">Open now.</param>
-/// <param name="Total">Accepted since start.</param>
-/// <param name="Refused">Accepted but ended because no server could take them.</param>
+/// <param name="Sessions">Currently open.</param>
+/// <param name="Total">Accepted since startup.</param>
+/// <param name="Refused">Accepted, but ended because no server was available.</param>
 public sealed record FrontendCounters(string Frontend, long Sessions, long Total, long Refused, long BytesIn, long BytesOut)
 {
-    /// <summary>Ended sessions by <see cref="SessionOutcome"/>, its number being the index.</summary>
+    /// <summary>Ended sessions, indexed by <see cref="SessionOutcome"/>.</summary>
     public ImmutableArray<long> Outcomes { get; init; } = [];
 
-    /// <summary>Most that were open at once.</summary>
+    /// <summary>The peak number of open sessions.</summary>
     public long MostSessions { get; init; }
 
     /// <summary>Limit on the open sessions.</summary>
     public long MaxConnections { get; init; }
 
-    /// <summary>It listens.</summary>
+    /// <summary>True if the frontend is listening.</summary>
     public bool IsOpen { get; init; }
 
-    /// <summary>Sessions accepted in the last second, and in the busiest one.</summary>
+    /// <summary>Sessions accepted in the last second. The next property is the peak.</summary>
     public long Rate { get; init; }
     public long MostRate { get; init; }
 
-    /// <summary>The same of requests.</summary>
+    /// <summary>Requests in the last second. The next property is the peak.</summary>
     public long RequestRate { get; init; }
     public long MostRequestRate { get; init; }
 
-    /// <summary>Mode http: requests, and answers by class of status as <see cref="ExchangeCounters.Answers"/>.</summary>
+    /// <summary>
+    /// Mode http: requests. The next property counts responses by status class, like <see cref="ExchangeCounters.Answers"/>.
+    /// </summary>
     public long Requests { get; init; }
     public ImmutableArray<long> Answers { get; init; } = [0, 0, 0, 0, 0, 0];
 
-    /// <summary>Mode http: requests that a rule denied, that were none, and that a rule had the proxy answer.</summary>
+    /// <summary>
+    /// Mode http: requests denied by a rule. The next two properties count invalid requests and responses generated by rules.
+    /// </summary>
     public long Denied { get; init; }
     public long BadRequests { get; init; }
     public long Intercepted { get; init; }
@@ -160,30 +169,32 @@ public sealed record FrontendCounters(string Frontend, long Sessions, long Total
     /// <summary>How often a loop stopped accepting for a while because descriptors or kernel memory ran out.</summary>
     public long AcceptPauses { get; init; }
 
-    /// <summary>The same because all places of the node were taken, <see cref="DataPlaneCounters.Places"/>.</summary>
+    /// <summary>
+    /// How often a loop stopped accepting because the node's session limit, <see cref="DataPlaneCounters.Places"/>, was reached.
+    /// </summary>
     public long FullPauses { get; init; }
 
-    /// <summary>Mode http: requests that ended because the client fell silent within the body, for longer than its timeout.</summary>
+    /// <summary>Mode http: requests that ended because the client timed out while sending the body.</summary>
     public long HalfBodies { get; init; }
 
     /// <summary>
-    /// How often a look, once a second at each listening socket, found as many connections waiting to be accepted as the kernel allows; and how many that
-    /// were, the last time.
+    /// How often the once-a-second poll of each listening socket found its accept queue full. The next property is the queue's size on the
+    /// last such occasion.
     /// </summary>
     public long FullQueues { get; init; }
     public int QueueSize { get; init; }
 
-    /// <summary>Connections of HTTP/2 that the proxy ended for what the client did, by <see cref="Http2Offence"/>, its number being the index.</summary>
+    /// <summary>HTTP/2 connections closed because of client misbehaviour, indexed by <see cref="Http2Abuse"/>.</summary>
     public ImmutableArray<long> Offences { get; init; } = [0, 0, 0, 0, 0];
 
-    /// <summary>Sessions that ended so.</summary>
+    /// <summary>The number of sessions that ended with an outcome.</summary>
     public long OutcomeOf(SessionOutcome outcome) => Outcomes.Length > (int)outcome ? Outcomes[(int)outcome] : 0;
 }
 
 /// <summary>Traffic of one server through this node.</summary>
-/// <param name="Sessions">Open now.</param>
-/// <param name="Total">Connected since start.</param>
-/// <param name="ConnectErrors">Connection attempts that failed or ran into the limit.</param>
+/// <param name="Sessions">Currently open.</param>
+/// <param name="Total">Connected since startup.</param>
+/// <param name="ConnectErrors">Connection attempts that failed or timed out.</param>
 /// <param name="BytesIn">From clients to the server.</param>
 /// <param name="BytesOut">From the server to clients.</param>
 public sealed record ServerCounters(
@@ -195,32 +206,32 @@ public sealed record ServerCounters(
     long BytesIn,
     long BytesOut)
 {
-    /// <summary>Most places that were taken at once.</summary>
+    /// <summary>The peak number of slots in use.</summary>
     public long MostSessions { get; init; }
 
-    /// <summary>Sessions that wait for this server and no other.</summary>
+    /// <summary>Sessions in this server's own queue.</summary>
     public long Waiting { get; init; }
 
-    /// <summary>Most that waited at once.</summary>
+    /// <summary>The peak queue length.</summary>
     public long MostWaiting { get; init; }
 
-    /// <summary>Sessions that began in the last second, and in the busiest one.</summary>
+    /// <summary>Sessions started in the last second. The next property is the peak.</summary>
     public long Rate { get; init; }
     public long MostRate { get; init; }
 
-    /// <summary>What is counted of requests.</summary>
+    /// <summary>The per-request statistics.</summary>
     public ExchangeCounters Exchanges { get; init; } = ExchangeCounters.None;
 
-    /// <summary>Connection attempts after the first that went to this server again.</summary>
+    /// <summary>Repeated connection attempts to this server.</summary>
     public long Retries { get; init; }
 
-    /// <summary>Sessions that went to another server because this one did not take the connection.</summary>
+    /// <summary>Sessions sent to another server because connecting to this one failed.</summary>
     public long Redispatches { get; init; }
 
-    /// <summary>Connections on which it did not agree with us on TLS; they are among <see cref="ConnectErrors"/>.</summary>
+    /// <summary>Failed TLS handshakes. Included in <see cref="ConnectErrors"/>.</summary>
     public long HandshakeErrors { get; init; }
 
-    /// <summary>Why the last of them failed; null: none did.</summary>
+    /// <summary>The reason for the last failed TLS handshake, or null.</summary>
     public string? HandshakeFault { get; init; }
 
     /// <summary>Responses that violated HTTP.</summary>
@@ -229,13 +240,14 @@ public sealed record ServerCounters(
     /// <summary>What was wrong with the last of them; null if there was none.</summary>
     public string? ResponseFault { get; init; }
 
-    /// <summary>Connection attempts for which this node had no free port; they are not among <see cref="ConnectErrors"/>.</summary>
+    /// <summary>Connection attempts for which this node had no free port. Not included in <see cref="ConnectErrors"/>.</summary>
     public long NoPorts { get; init; }
 
-    /// <summary>Connections in a row that it refused, reset without an answer, or left unanswered until the limit.</summary>
+    /// <summary>Consecutive connections that were refused, reset without a response, or timed out.</summary>
     public long ErrorsInARow { get; init; }
 
-    /// <summary>Of mode http: requests in a row that it did not take, or answered with a status that says it is not well, with no answer by the
-    /// rules, or not in time.</summary>
+    /// <summary>
+    /// Mode http: consecutive requests that the server did not accept, or whose response had a failure status, was invalid or timed out.
+    /// </summary>
     public long BadAnswersInARow { get; init; }
 }

@@ -3,24 +3,25 @@ using System.Globalization;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Where the kernel had no place or memory left for connections, on all sockets of the machine or container, counted since this process began to look.
+/// Counts the connections for which the kernel had no queue space or memory, across all sockets of the host or container, since this
+/// process began to monitor them.
 /// </summary>
-/// <param name="Cookies">Clients that got a SYN cookie, as a socket had no place left for one more half-open connection.</param>
-/// <param name="Drops">Those that got no answer for that reason, as cookies are off.</param>
+/// <param name="Cookies">Clients that got a SYN cookie because a socket's SYN queue was full.</param>
+/// <param name="Drops">SYNs dropped for the same reason while SYN cookies were off.</param>
 public sealed record KernelCounts(long Cookies, long Drops)
 {
     public static readonly KernelCounts None = new(0, 0);
 
-    /// <summary>What is new since an earlier reading.</summary>
+    /// <summary>Returns the increase since an earlier snapshot.</summary>
     public KernelCounts Since(KernelCounts earlier) => new(Math.Max(0, Cookies - earlier.Cookies), Math.Max(0, Drops - earlier.Drops));
 
-    /// <summary>Since the machine or container began. Takes the time of opening a file.</summary>
+    /// <summary>Reads the totals since the host or container started. Performs file I/O.</summary>
     public static KernelCounts Read()
     {
         try
         {
             var counts = Parse(File.ReadLines("/proc/net/netstat"));
-            // Documentation/networking/ip-sysctl.rst: with 2 everybody gets a cookie, which says nothing.
+            // With the value 2, every client gets a cookie, so the count is meaningless (Documentation/networking/ip-sysctl.rst).
             return File.ReadAllText("/proc/sys/net/ipv4/tcp_syncookies").Trim() == "2" ? counts with { Cookies = 0 } : counts;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -29,7 +30,7 @@ public sealed record KernelCounts(long Cookies, long Drops)
         }
     }
 
-    /// <summary>Reads /proc/net/netstat: for each group a line of names, and one of their values.</summary>
+    /// <summary>Parses /proc/net/netstat, which has a line of names and a line of values for each group.</summary>
     public static KernelCounts Parse(IEnumerable<string> lines)
     {
         string[][] group = [.. lines.Where(line => line.StartsWith("TcpExt: ", StringComparison.Ordinal)).Select(line => line.Split(' '))];

@@ -8,12 +8,12 @@ namespace HaActors.Net.Proxy;
 /// <summary>Opens the listening sockets of a bind. Runs on the caller's thread, so that a failure reaches the caller.</summary>
 internal static class ListenSockets
 {
-    // After this long a connection is handed out without bytes too, so that its timeouts begin to count.
+    // After this time, a connection is accepted even without data, so that its timeouts start.
     private const int DeferSeconds = 3;
 
-    /// <summary>One socket per loop for one endpoint; the kernel spreads new connections over them by hash.</summary>
-    /// <param name="isOwn">Whether this process listens there already, on the same address or on all.</param>
-    /// <exception cref="ListenException">The endpoint cannot be had; no socket is left open.</exception>
+    /// <summary>Opens one socket per loop for an endpoint. The kernel distributes new connections among them by hash.</summary>
+    /// <param name="isOwn">True if this process already listens on the port, on the same address or the wildcard.</param>
+    /// <exception cref="ListenException">The endpoint cannot be bound. No socket is left open.</exception>
     public static int[] Open(FrontendSettings frontend, IPEndPoint endpoint, int loops, bool isOwn)
     {
         var name = new SocketName(endpoint);
@@ -25,8 +25,8 @@ internal static class ListenSockets
             if (errno != 0)
                 break;
             sockets.Add(socket);
-            Adapt(socket, frontend);
-            // The client speaks first and we answer at once: the answer says that the request has come (HAProxy: tcp-smart-accept).
+            ApplySettings(socket, frontend);
+            // The client sends first and the response follows immediately, so the response can carry the ACK (HAProxy: tcp-smart-accept).
             if (frontend is { Http: not null, AcceptProxy: false })
                 Sockets.DelayAcks(socket);
         }
@@ -38,16 +38,16 @@ internal static class ListenSockets
         throw new ListenException($"ha.frontends.{frontend.Name}.bind = {Text(endpoint)}: {Reason(errno)}", errno);
     }
 
-    /// <summary>Has a listening socket follow settings that a reload may change.</summary>
-    public static void Adapt(int socket, FrontendSettings frontend)
+    /// <summary>Applies the socket options that a reload may change.</summary>
+    public static void ApplySettings(int socket, FrontendSettings frontend)
     {
-        Sockets.Defer(socket, frontend.DeferAccept ? DeferSeconds : 0);
-        Sockets.KeepAlive(socket, frontend.KeepsAlive);
+        Sockets.SetDeferAccept(socket, frontend.DeferAccept ? DeferSeconds : 0);
+        Sockets.SetKeepAlive(socket, frontend.TcpKeepAlive);
     }
 
     /// <summary>
-    /// SO_REUSEPORT would let us share the port with another process of the same user and take half of its connections. A socket without
-    /// it is refused in that case, so it asks first. Our own sockets would refuse it as well.
+    /// Checks that the port is free by binding without SO_REUSEPORT. With that option, the proxy could share the port with another process
+    /// of the same user and take half of its connections. The proxy's own sockets also make the probe fail.
     /// </summary>
     private static int Probe(in SocketName name)
     {
@@ -62,7 +62,7 @@ internal static class ListenSockets
         socket = Sockets.Open(name.Family);
         if (socket < 0)
             return Marshal.GetLastSystemError();
-        Sockets.SendAtOnce(socket);
+        Sockets.SetNoDelay(socket);
         if (Sockets.Bind(socket, name, shared) >= 0 && (!listens || Sockets.Listen(socket) >= 0))
             return 0;
         var errno = Marshal.GetLastSystemError();

@@ -3,40 +3,40 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>One listening socket of one loop. Level-triggered: what it leaves in the queue is reported again.</summary>
+/// <summary>One listening socket of one loop. It is level-triggered, so connections left in the queue are reported again.</summary>
 internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ulong token) : WheelTimer
 {
-    // New connections must not starve the open ones (HAProxy has tune.maxaccept for it); 64, with their connects, take one or two milliseconds.
+    // New connections must not starve open ones (HAProxy: tune.maxaccept). 64 accepts with their connects take one or two milliseconds.
     private const int AcceptsPerTurn = 64;
 
-    // How soon a loop notices that a session on another loop has made room. Its own sessions resume it at once.
+    // The delay until a loop notices a slot freed by another loop. Its own sessions resume it immediately.
     private const long LimitPauseMilliseconds = 10;
 
-    // Descriptors and kernel memory come back when sessions end; asking all the time would only burn the CPU.
+    // Descriptors and kernel memory are freed when sessions end. Polling continuously would only waste CPU.
     private const long ResourcePauseMilliseconds = 100;
 
-    private bool _isWatched;
+    private bool _isRegistered;
     private bool _paused;
     private bool _atLimit;
 
     public int Fd => fd;
 
-    /// <summary>Begins to take connections, or as soon as the kernel has room for one more watch (fs.epoll.max_user_watches).</summary>
+    /// <summary>Starts accepting connections. Retries later if epoll cannot register the socket (fs.epoll.max_user_watches).</summary>
     public void Start()
     {
-        _isWatched = loop.Epoll.TryAdd(fd, EpollEvents.In, token);
-        if (!_isWatched)
+        _isRegistered = loop.Epoll.TryAdd(fd, EpollEvents.In, token);
+        if (!_isRegistered)
             PauseForResources(FrontendCounter.AcceptPauses);
     }
 
-    /// <summary>Takes connections from the queue, until it is empty, the frontend is full or other work is due.</summary>
-    public void Accept(int most = AcceptsPerTurn)
+    /// <summary>Accepts connections until the queue is empty, the frontend is full or other work is due.</summary>
+    public void Accept(int max = AcceptsPerTurn)
     {
-        for (var i = 0; i < most && !_paused; i++)
+        for (var i = 0; i < max && !_paused; i++)
         {
-            if (frontend.Newcomers.InTheWay(frontend.Settings.MaxConnections, loop.Now) is { } slowest && Sockets.AcceptQueue(fd).Waiting > 0)
+            if (frontend.Pending.EvictionCandidate(frontend.Settings.MaxConnections, loop.Now) is { } slowest && Sockets.AcceptQueue(fd).Waiting > 0)
                 slowest.Kill(SessionOutcome.GaveWay);
-            if (!frontend.TryEnter())
+            if (!frontend.TryAcquireSlot())
             {
                 PauseAtLimit();
                 return;
@@ -46,10 +46,10 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
             if (client < 0)
             {
                 var error = Marshal.GetLastSystemError();
-                frontend.Leave();
+                frontend.ReleaseSlot();
                 if (error == Errno.Again)
                     return;
-                // Any other error is about the connection that was next in the queue, and has taken it out (accept(2), error handling).
+                // Any other error concerns only the next queued connection, which has been removed (accept(2), error handling).
                 if (Errno.IsShortage(error))
                     PauseForResources(FrontendCounter.AcceptPauses);
                 continue;
@@ -63,7 +63,9 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
         }
     }
 
-    /// <summary>Takes what is queued and not over the limit, then closes: a connection whose handshake is complete is served, not reset.</summary>
+    /// <summary>
+    /// Accepts the queued connections up to the limit, then closes the socket. Established connections are thus served rather than reset.
+    /// </summary>
     public void Close()
     {
         _paused = false;
@@ -89,7 +91,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
     {
         loop.Wheel.Cancel(this);
         _paused = _atLimit = false;
-        if (_isWatched)
+        if (_isRegistered)
             loop.Epoll.Modify(fd, EpollEvents.In, token);
         else
             Start();
@@ -112,7 +114,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
 
     private void Pause(long milliseconds)
     {
-        if (!_paused && _isWatched)
+        if (!_paused && _isRegistered)
             loop.Epoll.Modify(fd, EpollEvents.None, token);
         _paused = true;
         loop.Wheel.Set(this, loop.Now + milliseconds);

@@ -6,30 +6,29 @@ using HaActors.Net.Proxy.Tls;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// A backend on one loop: its servers, who waits for them, and whose turn is next. Used by the sessions of both modes; changed by the loop's
-/// thread only.
+/// A backend's state on one loop: its servers, queues and balancers. Used by sessions of both modes; changed only on the loop's thread.
 /// </summary>
 internal sealed class LoopBackend(EventLoop loop, string name)
 {
-    // A place that looked free may be taken by another loop meanwhile.
-    private const int Tries = 4;
+    // Another loop may take a slot that appeared to be free.
+    private const int MaxPickAttempts = 4;
 
     private readonly Dictionary<string, LoopServer> _known = [];
     private LoopServer[] _pool = [];
     private Balancer? _balancer;
     private Balancer? _overflow;
-    private WaitBoard? _board;
-    private WaitQueue? _any;
+    private SharedQueueState? _queueState;
+    private WaitQueue? _backendQueue;
 
     public string Name => name;
 
     public EventLoop Loop => loop;
 
-    /// <summary>Places are in <see cref="ExchangeCounter"/>. What is counted before the first pool comes is lost.</summary>
+    /// <summary>Indexed by <see cref="ExchangeCounter"/>. Counts made before the first pool arrives are lost.</summary>
     public CounterCell Counters { get; private set; } = new(ExchangeCounter.Count);
 
     /// <summary>How the servers are used, as configured.</summary>
-    public BackendUse Settings { get; private set; } = new ServerPool(name, BalanceAlgorithm.RoundRobin, []);
+    public BackendPolicy Settings { get; private set; } = new ServerPool(name, BalanceAlgorithm.RoundRobin, []);
 
     /// <summary>Servers that take new sessions.</summary>
     public int ServerCount { get; private set; }
@@ -37,86 +36,90 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     /// <summary>Mode http: the header for <see cref="BalanceAlgorithm.Header"/>, in lower case.</summary>
     public byte[] HashHeader { get; private set; } = [];
 
-    /// <summary>Mode http; null: no persistence by cookie.</summary>
+    /// <summary>Mode http: null without cookie persistence.</summary>
     public CookiePersistence? Cookie { get; private set; }
 
-    /// <summary>What mode http does with its messages; null: nothing.</summary>
+    /// <summary>The backend's HTTP processing, or null if it has none.</summary>
     public HttpStage? Http { get; private set; }
 
-    /// <summary>Keys and their servers; null: no session is bound by a table.</summary>
+    /// <summary>The stick table, or null if there is none.</summary>
     public StickTable? Stick { get; private set; }
 
-    /// <summary>Sessions that wait for any server, on all loops.</summary>
-    public int Waiting => _board?.Count ?? 0;
+    /// <summary>Sessions in the backend's queue, across all loops.</summary>
+    public int Waiting => _queueState?.Count ?? 0;
 
-    /// <summary>Replaces the servers for sessions from now on, and lets in who waited if there is room now. Sessions keep the server that they have.</summary>
+    /// <summary>
+    /// Replaces the servers for new sessions and dispatches queued sessions if slots are now free. Existing sessions keep their server.
+    /// </summary>
     public void Replace(PoolPlan plan)
     {
-        if (_board is null)
+        if (_queueState is null)
         {
-            _board = plan.Waiting;
-            _any = new WaitQueue(_board, loop.Index);
+            _queueState = plan.Waiting;
+            _backendQueue = new WaitQueue(_queueState, loop.Index);
         }
 
         Counters = plan.Cells[loop.Index];
         var former = _pool;
         foreach (var server in former)
-            (server.InPool, server.TakesNew, server.Number) = (false, false, -1);
+            (server.InPool, server.AcceptsNewSessions, server.StickId) = (false, false, -1);
         var pool = plan.Pool;
         (Settings, Stick, Http) = (pool, plan.Stick, plan.Http[loop.Index]);
-        LoopServer[] first = [.. plan.Servers.Where(each => !each.Settings.Overflow && !each.OnlyBound).Select(each => Local(each, plan.Tls))];
-        LoopServer[] overflow = [.. plan.Servers.Where(each => each.Settings.Overflow && !each.OnlyBound).Select(each => Local(each, plan.Tls))];
-        _pool = [.. first, .. overflow, .. plan.Servers.Where(each => each.OnlyBound).Select(each => Local(each, plan.Tls))];
+        LoopServer[] first = [.. plan.Servers.Where(each => !each.Settings.Overflow && !each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
+        LoopServer[] overflow = [.. plan.Servers.Where(each => each.Settings.Overflow && !each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
+        _pool = [.. first, .. overflow, .. plan.Servers.Where(each => each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
         _balancer = Balancer.Create(pool, first, plan.Table, _balancer?.Next ?? 0);
         _overflow = overflow.Length == 0 ? null : Balancer.Create(pool, overflow, plan.OverflowTable, _overflow?.Next ?? 0);
         ServerCount = first.Length + overflow.Length;
         HashHeader = Encoding.ASCII.GetBytes(pool.Http.HashHeader.ToLowerInvariant());
         Cookie = pool.Http.Cookie is null ? null : new CookiePersistence(pool.Http.Cookie);
-        // Several loops do not all begin with the same server.
+        // Stagger the loops, so they do not all start with the same server.
         if (former.Length == 0)
         {
             for (var i = 0; i < loop.Index % Math.Max(first.Length, 1); i++)
                 _balancer.Pick(0, null);
         }
 
-        foreach (var gone in former.Where(server => !server.InPool))
+        foreach (var removed in former.Where(server => !server.InPool))
         {
-            Redistribute(gone);
-            gone.Idle.Clear();
-            gone.Streams.ForEach(streams => streams.Retire());
+            Redistribute(removed);
+            removed.Idle.Clear();
+            removed.Http2Connections.ForEach(streams => streams.Retire());
         }
 
-        LetIn();
+        DispatchWaiting();
     }
 
-    /// <summary>A server that a session may be bound to: it is in the pool, if only for such sessions. Null: it is not, or not known.</summary>
-    public LoopServer? Bound(string server) => _known.TryGetValue(server, out var local) && local.InPool ? local : null;
+    /// <summary>
+    /// Finds a server that sessions may be bound to, including one that accepts only bound sessions. Returns null if it is not in the pool.
+    /// </summary>
+    public LoopServer? FindByName(string server) => _known.TryGetValue(server, out var local) && local.InPool ? local : null;
 
-    /// <summary>As <see cref="Bound"/>, by the stick table, which the backend must have.</summary>
-    /// <param name="isDue">Whether <see cref="Bind"/> to the same server would change anything.</param>
-    public LoopServer? BoundByKey(ReadOnlySpan<byte> key, out bool isDue)
+    /// <summary>Like <see cref="FindByName"/>, but looks up a key in the stick table, which must exist.</summary>
+    /// <param name="needsRefresh">True if calling <see cref="Bind"/> with the same server would update the entry.</param>
+    public LoopServer? FindByStickKey(ReadOnlySpan<byte> key, out bool needsRefresh)
     {
-        var number = Stick!.Find(key, StickTable.UnixNow, out isDue);
+        var number = Stick!.Find(key, StickTable.UnixNow, out needsRefresh);
         if (number < 0)
             return null;
         foreach (var server in _pool)
         {
-            if (server.Number == number)
+            if (server.StickId == number)
                 return server;
         }
 
         return null;
     }
 
-    /// <summary>Notes in the stick table, if there still is one, that a key is with a server.</summary>
+    /// <summary>Stores a key's server in the stick table, if the backend still has one.</summary>
     public void Bind(ReadOnlySpan<byte> key, LoopServer server)
     {
-        if (Stick is { } table && server.Number >= 0 && key.Length == table.KeyLength)
-            table.Put(key, server.Number, StickTable.UnixNow);
+        if (Stick is { } table && server.StickId >= 0 && key.Length == table.KeyLength)
+            table.Put(key, server.StickId, StickTable.UnixNow);
     }
 
-    /// <summary>As <see cref="Bound"/>, by the value of the server's cookie.</summary>
-    public LoopServer? BoundByCookie(ReadOnlySpan<byte> value)
+    /// <summary>Like <see cref="FindByName"/>, but matches the server's cookie value.</summary>
+    public LoopServer? FindByCookie(ReadOnlySpan<byte> value)
     {
         foreach (var server in _pool)
         {
@@ -127,8 +130,8 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         return null;
     }
 
-    /// <summary>Open sessions of its servers, on all loops; for the log.</summary>
-    public long Open
+    /// <summary>The open sessions of all servers across all loops, for the log.</summary>
+    public long OpenSessions
     {
         get
         {
@@ -139,27 +142,27 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         }
     }
 
-    /// <summary>Takes a place at a server, which must be given back with <see cref="LoopServer.Leave"/>.</summary>
-    /// <param name="failed">The server that the previous attempt failed on, whose place is given back already.</param>
-    /// <param name="bound">The server that the session belongs to by persistence; null: any.</param>
-    /// <param name="wanted">The only one that will do, which is full; null: any.</param>
-    /// <returns>Null: there is no server, or all that would do are full.</returns>
-    public LoopServer? Take(ulong hash, LoopServer? failed, LoopServer? bound, out LoopServer? wanted)
+    /// <summary>Acquires a server slot, which must be released with <see cref="LoopServer.ReleaseSlot"/>.</summary>
+    /// <param name="failed">The server of the previous, failed attempt. Its slot has already been released.</param>
+    /// <param name="bound">The server required by persistence, or null.</param>
+    /// <param name="wanted">The full server that the session must wait for; null if any will do.</param>
+    /// <returns>Null if there is no server, or all eligible ones are full.</returns>
+    public LoopServer? TryAcquireSlot(ulong hash, LoopServer? failed, LoopServer? bound, out LoopServer? wanted)
     {
         wanted = bound;
         if (bound is not null)
-            return bound.TryEnter() ? bound : null;
-        for (var i = 0; i < Tries; i++)
+            return bound.TryAcquireSlot() ? bound : null;
+        for (var i = 0; i < MaxPickAttempts; i++)
         {
             var next = _balancer?.Pick(hash, failed);
-            if (_overflow is not null && next is not { HasRoom: true })
+            if (_overflow is not null && next is not { HasFreeSlot: true })
                 next = _overflow.Pick(hash, failed);
             if (next is null)
                 return null;
-            if (next.TryEnter())
+            if (next.TryAcquireSlot())
                 return next;
-            // Only a hashing algorithm names a full server, to wait for it.
-            wanted = next.HasRoom ? null : next;
+            // Only a hashing algorithm returns a full server, so that the session waits for it.
+            wanted = next.HasFreeSlot ? null : next;
             if (wanted is not null)
                 return null;
         }
@@ -167,17 +170,17 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         return null;
     }
 
-    /// <summary>Has an exchange wait for a place, after <see cref="Take"/> has found none.</summary>
-    /// <returns>A server that has a place after all. Null: it waits, or there is nothing to wait for.</returns>
-    public LoopServer? Queue(Exchange exchange, LoopServer? failed, LoopServer? wanted)
+    /// <summary>Queues an exchange after <see cref="TryAcquireSlot"/> found no slot.</summary>
+    /// <returns>The server, if a slot was acquired after all. Null if the exchange is queued or there is no server to wait for.</returns>
+    public LoopServer? EnqueueOrAcquire(Exchange exchange, LoopServer? failed, LoopServer? wanted)
     {
         if (wanted is null && ServerCount == 0)
             return null;
         var ticket = exchange.Ticket ??= new QueueTicket(exchange);
         ticket.Since = loop.Now;
-        var position = (wanted?.Queue ?? _any!).Add(ticket);
-        // A place may have been given back just before the exchange could be seen to wait.
-        var server = Take(exchange.Hash, failed, wanted, out _);
+        var position = (wanted?.Queue ?? _backendQueue!).Add(ticket);
+        // A slot may have been released just before the exchange became visible as a waiter.
+        var server = TryAcquireSlot(exchange.Hash, failed, wanted, out _);
         if (server is not null)
             ticket.Cancel();
         else if (wanted is not null)
@@ -187,46 +190,46 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         return server;
     }
 
-    /// <summary>Takes back a place of a server.</summary>
-    public void Release(LoopServer server)
+    /// <summary>Releases a server slot, or hands it to a waiter.</summary>
+    public void ReleaseSlot(LoopServer server)
     {
-        // Above a limit that was lowered meanwhile, the place is none any more.
-        if (HasWaiters(server) && server.Load.Open <= server.MaxConnections && HandOver(server))
+        // A slot above a limit that has since been lowered must not be handed over.
+        if (HasWaiters(server) && server.Load.Open <= server.MaxConnections && TryHandOverSlot(server))
             return;
-        server.Load.Leave();
-        // Somebody may have come to wait in between, and not have seen the place.
-        if (HasWaiters(server) && server.TryEnter() && !HandOver(server))
-            server.Load.Leave();
+        server.Load.Release();
+        // A session may have been queued meanwhile without seeing the free slot.
+        if (HasWaiters(server) && server.TryAcquireSlot() && !TryHandOverSlot(server))
+            server.Load.Release();
     }
 
-    /// <summary>Gives a place that another loop has handed over to the first who waits here.</summary>
+    /// <summary>Gives a slot that a loop has handed over to this loop's oldest waiter.</summary>
     public void Grant(LoopServer server)
     {
         var own = server.Queue.First;
-        var any = server.TakesNew ? _any!.First : null;
+        var any = server.AcceptsNewSessions ? _backendQueue!.First : null;
         var next = own is null ? any : any is null || own.Since <= any.Since ? own : any;
         if (next is null)
-            Release(server);
+            ReleaseSlot(server);
         else
-            Give(server, next);
+            GrantTo(server, next);
     }
 
-    private static void Give(LoopServer server, QueueTicket ticket)
+    private static void GrantTo(LoopServer server, QueueTicket ticket)
     {
         ticket.Cancel();
-        ticket.Exchange.Granted(server);
+        ticket.Exchange.OnSlotGranted(server);
     }
 
-    private bool HasWaiters(LoopServer server) => server.Load.Waiting.Count > 0 || (server.TakesNew && _board!.Count > 0);
+    private bool HasWaiters(LoopServer server) => server.Load.Waiting.Count > 0 || (server.AcceptsNewSessions && _queueState!.Count > 0);
 
-    /// <summary>Passes a place on to the loop whose first waiter came first; false: nobody waits after all.</summary>
-    private bool HandOver(LoopServer server)
+    /// <summary>Hands a slot to the loop with the oldest waiter. Returns false if there is no waiter.</summary>
+    private bool TryHandOverSlot(LoopServer server)
     {
         var target = -1;
         var earliest = long.MaxValue;
-        for (var i = 0; i < _board!.Loops; i++)
+        for (var i = 0; i < _queueState!.Loops; i++)
         {
-            var since = Math.Min(server.Load.Waiting.Since(i), server.TakesNew ? _board.Since(i) : long.MaxValue);
+            var since = Math.Min(server.Load.Waiting.OldestWaitingSince(i), server.AcceptsNewSessions ? _queueState.OldestWaitingSince(i) : long.MaxValue);
             if (since < earliest && server.Load.Locals[i] is not null)
                 (target, earliest) = (i, since);
         }
@@ -234,46 +237,46 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         if (target < 0)
             return false;
         var there = server.Load.Locals[target]!;
-        // Not at once even here: the session that gives the place back is still ending.
-        there.Backend.Loop.Post(there.TakeGranted);
+        // Posted even to this loop, because the session that releases the slot is still ending.
+        there.Backend.Loop.Post(there.GrantSlotCallback);
         return true;
     }
 
-    // Whoever waits for a server that takes nobody any more, takes another.
-    private void Redistribute(LoopServer gone)
+    // Moves the waiters of a removed server to the backend's queue.
+    private void Redistribute(LoopServer removed)
     {
-        while (gone.Queue.First is { } ticket)
+        while (removed.Queue.First is { } ticket)
         {
             ticket.Cancel();
-            _any!.Add(ticket);
+            _backendQueue!.Add(ticket);
         }
     }
 
-    private void LetIn()
+    private void DispatchWaiting()
     {
         foreach (var server in _pool)
         {
-            while (server.Queue.First is { } ticket && server.TryEnter())
-                Give(server, ticket);
+            while (server.Queue.First is { } ticket && server.TryAcquireSlot())
+                GrantTo(server, ticket);
         }
 
-        while (_any!.First is { } ticket && (Take(ticket.Exchange.Hash, null, null, out _) ?? TakeAny()) is { } server)
-            Give(server, ticket);
+        while (_backendQueue!.First is { } ticket && (TryAcquireSlot(ticket.Exchange.Hash, null, null, out _) ?? TryAcquireAnySlot()) is { } server)
+            GrantTo(server, ticket);
     }
 
-    // The server of a hash may be full; who waits for any takes another.
-    private LoopServer? TakeAny()
+    // The hashed server may be full. A session in the backend's queue may use any other.
+    private LoopServer? TryAcquireAnySlot()
     {
         foreach (var server in _pool)
         {
-            if (server.TakesNew && server.TryEnter())
+            if (server.AcceptsNewSessions && server.TryAcquireSlot())
                 return server;
         }
 
         return null;
     }
 
-    private LoopServer Local(PlannedServer planned, TlsConnector? tls)
+    private LoopServer GetOrCreateServer(PlannedServer planned, TlsConnector? tls)
     {
         if (!_known.TryGetValue(planned.Settings.Name, out var server))
         {
@@ -283,9 +286,9 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         }
 
         server.Apply(planned.Settings, tls);
-        server.Number = planned.Number;
+        server.StickId = planned.Number;
         server.InPool = true;
-        server.TakesNew = !planned.OnlyBound;
+        server.AcceptsNewSessions = !planned.OnlyBound;
         return server;
     }
 }

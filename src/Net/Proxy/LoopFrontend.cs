@@ -5,12 +5,12 @@ using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>A frontend on one loop. Changed by the loop's thread only; its counters are read by any.</summary>
-/// <param name="name">Of the frontend.</param>
-/// <param name="counters">Places are in <see cref="FrontendCounter"/>.</param>
+/// <summary>A frontend's state on one loop. Changed only on the loop's thread; any thread may read its counters.</summary>
+/// <param name="name">The frontend's name.</param>
+/// <param name="counters">Indexed by <see cref="FrontendCounter"/>.</param>
 internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell counters)
 {
-    /// <summary>As configured. In force for the next accept and the next request, and for open sessions from their next look on.</summary>
+    /// <summary>The current settings. They apply from the next accept or request, and to open sessions when those next read them.</summary>
     public FrontendSettings Settings { get; private set; } = null!;
 
     public string Name => name;
@@ -21,68 +21,68 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
 
     public List<Listener> Listeners { get; } = [];
 
-    public Newcomers Newcomers { get; } = new(limit);
+    public PendingConnections Pending { get; } = new(limit);
 
-    /// <summary>No more connections come; those that are open should end soon.</summary>
+    /// <summary>True if the frontend no longer accepts connections. Open ones should end soon.</summary>
     public bool IsClosed => Listeners.Count == 0;
 
-    // The timeouts in milliseconds, as the loop's clock counts.
+    // The timeouts in milliseconds.
     public long ConnectTimeout => Milliseconds(Settings.Timeouts.Connect);
     public long ClientTimeout => Milliseconds(Settings.Timeouts.Client);
     public long ServerTimeout => Milliseconds(Settings.Timeouts.Server);
 
-    /// <summary>0: none of its own.</summary>
+    /// <summary>0 if no separate tunnel timeout is configured.</summary>
     public long TunnelTimeout => Milliseconds(Settings.Timeouts.Tunnel);
 
     public long GreetingDelay => Milliseconds(Settings.GreetingDelay);
 
     public long InspectTimeout => Milliseconds(Settings.InspectTimeout);
 
-    /// <summary>What mode http needs; null: mode tcp.</summary>
+    /// <summary>The compiled HTTP settings; null in mode tcp.</summary>
     public HttpFrontend? Http { get; private set; }
 
-    /// <summary>What clients meet; null: no TLS.</summary>
+    /// <summary>The TLS configuration for clients; null without TLS.</summary>
     public TlsTerminator? Tls { get; private set; }
 
-    /// <summary>Backends by TLS server name; null: it does not matter.</summary>
-    public NameTable? ServerNames { get; private set; }
+    /// <summary>Backends by TLS server name; null if the name is not used for routing.</summary>
+    public ServerNameTable? ServerNames { get; private set; }
 
-    /// <summary>For connections; null: there are none.</summary>
+    /// <summary>The connection rules, or null.</summary>
     public ConnectionRules? Rules { get; private set; }
 
-    /// <summary>What each client may do.</summary>
+    /// <summary>The per-client limits.</summary>
     public ClientLimits Limits { get; private set; } = null!;
 
-    /// <summary>Half of its places are taken, so that no client may have one only to wait in it.</summary>
+    /// <summary>True if more than half of the frontend's or node's slots are in use, so none may be spent on delaying a client.</summary>
     public bool IsHalfFull => limit.Open * 2 > Settings.MaxConnections || limit.IsNodeHalfFull;
 
-    /// <summary>Whether it looks at what clients of mode tcp say first.</summary>
-    public bool AsksName => ServerNames is not null || Rules is { AsksName: true };
+    /// <summary>True if the frontend needs the server name from the ClientHello in mode tcp.</summary>
+    public bool NeedsServerName => ServerNames is not null || Rules is { NeedsServerName: true };
 
-    /// <summary>What the log says of them.</summary>
+    /// <summary>The format of the frontend's log lines.</summary>
     public LogFormat Format { get; private set; } = LogFormat.Tcp;
 
     /// <summary>Its sessions or, in mode http, requests are logged.</summary>
-    public bool Logs { get; private set; }
+    public bool IsLogging { get; private set; }
 
     public void Apply(FrontendSettings settings, EventLoop loop, TlsTerminator? tls, HttpFrontend? http, ConnectionRules? rules, ClientLimits limits)
     {
         (Settings, Backend, Tls, Http, Rules, Limits) = (settings, loop.Backend(settings.Backend), tls, http, rules, limits);
         ServerNames = settings.ServerNames.IsEmpty
             ? null
-            : new NameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backend(rule.Backend)))]);
-        Logs = settings.Log && loop.HasLog;
+            : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backend(rule.Backend)))]);
+        IsLogging = settings.Log && loop.HasLog;
         Format = settings.LogFormat.Length > 0 ? LogFormat.Parse(settings.LogFormat) : http is null ? LogFormat.Tcp : LogFormat.Http;
     }
 
-    /// <summary>Reserves a place for one session; false if maxconn is reached.</summary>
-    public bool TryEnter() => limit.TryEnter(Settings.MaxConnections);
+    /// <summary>Reserves a slot for a session. Returns false if maxconn is reached.</summary>
+    public bool TryAcquireSlot() => limit.TryAcquire(Settings.MaxConnections);
 
-    /// <summary>The last place was refused because the node has none left for any frontend.</summary>
+    /// <summary>True if the node has no free slot for any frontend.</summary>
     public bool IsNodeFull => limit.IsNodeFull;
 
-    /// <summary>Gives back a place that no session took.</summary>
-    public void Leave() => limit.Leave();
+    /// <summary>Releases a slot that no session used.</summary>
+    public void ReleaseSlot() => limit.Release();
 
     /// <summary>Counts and logs the end of a session of mode tcp.</summary>
     public void Log(Exchange exchange, SessionOutcome outcome, SessionPhase phase)
@@ -97,8 +97,8 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
 
         if (exchange.Server is { } server)
             Count(server.Counters, ServerCounter.Exchange, exchange, outcome, loop.Now);
-        // A client that is refused over and over again shall not fill the log.
-        if (Logs && exchange.Session.Verdict is not { Stops: true, IsNews: false } && loop.Logs(well: outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed))
+        // A client that is rejected repeatedly must not fill the log.
+        if (IsLogging && exchange.Session.LimitDecision is not { Blocks: true, ShouldLog: false } && loop.SampleForLog(succeeded: outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed))
         {
             var record = SessionRecord.Of(exchange, outcome, phase, loop.Now);
             Log(ref record, default, loop);
@@ -112,12 +112,12 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
         loop.Log(record, text);
     }
 
-    /// <summary>Counts the end of a request of mode http.</summary>
-    /// <param name="answers">As <see cref="ExchangeCounter.ClassOf"/>.</param>
-    public void CountRequest(int answers, SessionOutcome outcome, bool isIntercepted, bool denied)
+    /// <summary>Counts the end of a request in mode http.</summary>
+    /// <param name="statusClass">See <see cref="ExchangeCounter.ClassOf"/>.</param>
+    public void CountRequest(int statusClass, SessionOutcome outcome, bool isIntercepted, bool denied)
     {
         counters.Add(FrontendCounter.Requests, 1);
-        counters.Add(FrontendCounter.Answers + answers, 1);
+        counters.Add(FrontendCounter.Responses + statusClass, 1);
         if (isIntercepted)
             counters.Add(FrontendCounter.Intercepted, 1);
         if (denied)
@@ -126,10 +126,10 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
             counters.Add(FrontendCounter.BadRequests, 1);
     }
 
-    /// <summary>Counts the end of a session and lets waiting connections in.</summary>
-    public void End(SessionOutcome outcome)
+    /// <summary>Counts the end of a session and resumes listeners that were paused at the limit.</summary>
+    public void OnSessionEnded(SessionOutcome outcome)
     {
-        limit.Leave();
+        limit.Release();
         counters.Add(FrontendCounter.Ended, 1);
         counters.Add(FrontendCounter.Outcome + (int)outcome, 1);
         foreach (var listener in Listeners)
@@ -141,9 +141,9 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     private static void Count(CounterCell cell, int first, Exchange exchange, SessionOutcome outcome, long now)
     {
         var accepted = exchange.Session.Accepted;
-        var waited = SessionRecord.Span(accepted, exchange.Search.Assigned);
-        var connect = SessionRecord.Span(exchange.Search.Assigned, exchange.Search.Connected);
+        var waited = SessionRecord.Elapsed(accepted, exchange.Search.Assigned);
+        var connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected);
         ExchangeCounter.AddEnd(cell, first, outcome);
-        ExchangeCounter.AddTimes(cell, first, waited, connect, 0, SessionRecord.Span(accepted, now));
+        ExchangeCounter.AddTimes(cell, first, waited, connect, 0, SessionRecord.Elapsed(accepted, now));
     }
 }

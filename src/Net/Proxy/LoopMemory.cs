@@ -5,41 +5,45 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// The payload memory of one loop, outside the garbage collector's heap. A session holds a buffer or a pipe only while it has bytes that the
-/// other side would not take; idle ones hold nothing. Used by one thread.
+/// The unmanaged payload memory of one loop. A session holds a buffer or pipe only while it has bytes that the other side has not accepted;
+/// idle sessions hold nothing. Used by one thread.
 /// </summary>
-/// <param name="mostPipes">
-/// Pipes that sessions hold at most; the others copy. Each is two descriptors and up to <see cref="PipeSize"/> of kernel memory, which readers that
-/// take nothing would hold for as long as their limit: they must not take them from everybody else (HAProxy: maxpipes).
+/// <param name="maxPipes">
+/// The maximum number of pipes in use; further sessions copy instead (HAProxy: maxpipes). Each pipe takes two descriptors and up to
+/// <see cref="PipeSize"/> of kernel memory, which a stalled reader holds until its timeout. The limit keeps such readers from starving
+/// others.
 /// </param>
-/// <param name="bufferSize">As <see cref="NodeSettings.BufferSize"/>.</param>
-internal sealed unsafe class LoopMemory(int mostPipes, int bufferSize) : IDisposable
+/// <param name="bufferSize">See <see cref="NodeSettings.BufferSize"/>.</param>
+internal sealed unsafe class LoopMemory(int maxPipes, int bufferSize) : IDisposable
 {
-    /// <summary>Room of a buffer beyond <see cref="BufferSize"/>, for what is put before the bytes that were read.</summary>
+    /// <summary>A buffer's extra space beyond <see cref="BufferSize"/>, for data prepended to the bytes read.</summary>
     public const int BufferMargin = 4 * 1024;
 
     /// <summary>Size of a pipe in bytes; /proc/sys/fs/pipe-max-size is 1 MiB by default.</summary>
     public const int PipeSize = 1024 * 1024;
 
-    /// <summary>Most bytes of one read, and of a head (HAProxy <c>tune.bufsize</c>).</summary>
+    /// <summary>The maximum size of one read and of a head (HAProxy <c>tune.bufsize</c>).</summary>
     public int BufferSize => bufferSize;
 
-    private const int KeptBuffers = 1024;
-    private const int KeptPipes = 64;
+    private const int MaxPooledBuffers = 1024;
+    private const int MaxPooledPipes = 64;
 
-    private readonly Stack<nint> _buffers = new(KeptBuffers);
-    private readonly Stack<Pipe> _pipes = new(KeptPipes);
-    private byte* _room = (byte*)NativeMemory.Alloc((nuint)(BufferMargin + bufferSize));
+    private readonly Stack<nint> _buffers = new(MaxPooledBuffers);
+    private readonly Stack<Pipe> _pipes = new(MaxPooledPipes);
+    private byte* _inputWithMargin = (byte*)NativeMemory.Alloc((nuint)(BufferMargin + bufferSize));
     private byte* _head = (byte*)NativeMemory.Alloc((nuint)(BufferMargin + bufferSize));
 
-    /// <summary>Where every read goes first, behind <see cref="BufferMargin"/>: a longer head can be put before the body that came with it.</summary>
-    public byte* Input => _room + BufferMargin;
+    /// <summary>
+    /// The buffer that receives every read. <see cref="BufferMargin"/> bytes precede it, so a longer head can be placed before the body
+    /// that arrived with it.
+    /// </summary>
+    public byte* Input => _inputWithMargin + BufferMargin;
 
-    /// <summary>The margin and the input behind it.</summary>
-    public Span<byte> Room => new(_room, BufferMargin + bufferSize);
+    /// <summary>The margin followed by the input buffer.</summary>
+    public Span<byte> InputWithMargin => new(_inputWithMargin, BufferMargin + bufferSize);
 
-    /// <summary>Where heads of mode http are written.</summary>
-    public Span<byte> HeadRoom => new(_head, BufferMargin + bufferSize);
+    /// <summary>The buffer in which HTTP heads are written.</summary>
+    public Span<byte> HeadBuffer => new(_head, BufferMargin + bufferSize);
 
     /// <summary>Buffers that sessions hold now.</summary>
     public int HeldBuffers { get; private set; }
@@ -57,16 +61,16 @@ internal sealed unsafe class LoopMemory(int mostPipes, int bufferSize) : IDispos
     public void Return(byte* buffer)
     {
         HeldBuffers--;
-        if (_buffers.Count < KeptBuffers)
+        if (_buffers.Count < MaxPooledBuffers)
             _buffers.Push((nint)buffer);
         else
             NativeMemory.Free(buffer);
     }
 
-    /// <summary>An empty pipe, or null if no descriptors are left or others hold as many as they may.</summary>
+    /// <summary>Returns an empty pipe, or null if no descriptors are left or the pipe limit is reached.</summary>
     public Pipe? RentPipe()
     {
-        if (HeldPipes == mostPipes)
+        if (HeldPipes == maxPipes)
             return null;
         if (!_pipes.TryPop(out var pipe))
             pipe = Pipe.TryCreate(PipeSize);
@@ -75,11 +79,11 @@ internal sealed unsafe class LoopMemory(int mostPipes, int bufferSize) : IDispos
         return pipe;
     }
 
-    /// <summary>Takes a pipe back; one that still holds bytes of an aborted session is closed.</summary>
+    /// <summary>Returns a pipe to the pool. A pipe that still holds bytes of an aborted session is closed.</summary>
     public void Return(Pipe pipe)
     {
         HeldPipes--;
-        if (pipe.Length == 0 && _pipes.Count < KeptPipes)
+        if (pipe.Length == 0 && _pipes.Count < MaxPooledPipes)
             _pipes.Push(pipe);
         else
             pipe.Dispose();
@@ -93,8 +97,8 @@ internal sealed unsafe class LoopMemory(int mostPipes, int bufferSize) : IDispos
             pipe.Dispose();
         _buffers.Clear();
         _pipes.Clear();
-        NativeMemory.Free(_room);
+        NativeMemory.Free(_inputWithMargin);
         NativeMemory.Free(_head);
-        _room = _head = null;
+        _inputWithMargin = _head = null;
     }
 }

@@ -6,17 +6,17 @@ using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>One server as a loop uses it; the same object for as long as the process runs. Changed by the loop's thread only.</summary>
+/// <summary>A server's state on one loop. The object lives as long as the process. Changed only on the loop's thread.</summary>
 internal sealed class LoopServer
 {
     /// <param name="load">Shared with the other loops.</param>
-    /// <param name="counters">Of this loop; places are in <see cref="ServerCounter"/>.</param>
+    /// <param name="counters">This loop's counters, indexed by <see cref="ServerCounter"/>.</param>
     public LoopServer(LoopBackend backend, string name, ServerLoad load, CounterCell counters, int loop)
     {
         (Backend, Name, Load, Counters) = (backend, name, load, counters);
         Queue = new WaitQueue(load.Waiting, loop);
-        Idle = new IdleConnections(backend);
-        TakeGranted = _ => Backend.Grant(this);
+        Idle = new IdleConnectionPool(backend);
+        GrantSlotCallback = _ => Backend.Grant(this);
     }
 
     public LoopBackend Backend { get; }
@@ -27,67 +27,69 @@ internal sealed class LoopServer
 
     public CounterCell Counters { get; }
 
-    /// <summary>Sessions that wait for this server and no other.</summary>
+    /// <summary>Sessions that wait for this particular server.</summary>
     public WaitQueue Queue { get; }
 
-    /// <summary>What another loop posts to hand over a place at this server. Made once, so that a hand-over allocates nothing.</summary>
-    public Action<EventLoop> TakeGranted { get; }
+    /// <summary>The action that a loop posts to hand over a slot on this server. Cached, so a handover allocates nothing.</summary>
+    public Action<EventLoop> GrantSlotCallback { get; }
 
-    /// <summary>Connections of mode http to it that no session uses.</summary>
-    public IdleConnections Idle { get; }
+    /// <summary>The idle HTTP connections to this server.</summary>
+    public IdleConnectionPool Idle { get; }
 
-    /// <summary>Connections of HTTP/2 to it that many clients share.</summary>
-    public List<ServerStreams> Streams => field ??= [];
+    /// <summary>The HTTP/2 connections to this server, shared by many clients.</summary>
+    public List<Http2ServerConnection> Http2Connections => field ??= [];
 
-    /// <summary>Mode http speaks HTTP/2 with it.</summary>
-    public bool SpeaksHttp2 { get; private set; }
+    /// <summary>True if mode http uses HTTP/2 with this server.</summary>
+    public bool UsesHttp2 { get; private set; }
 
     public SocketName Address { get; private set; }
 
-    /// <summary>Counts its addresses and manners of speaking: a connection of mode http from before a change is used up, not used again.</summary>
+    /// <summary>
+    /// Incremented when the address or protocol changes. An HTTP connection of an earlier generation finishes its work but is not reused.
+    /// </summary>
     public int Generation { get; private set; }
 
-    /// <summary>As configured, with the weight that it has now. Null: it was never in a pool.</summary>
+    /// <summary>The settings, with the current weight. Null if the server was never in a pool.</summary>
     public PoolServer? Settings { get; private set; }
 
-    /// <summary>0-256; 0: only sessions that are bound to it.</summary>
+    /// <summary>0-256. With 0, the server gets only sessions that are bound to it.</summary>
     public int Weight => Settings!.Weight;
 
-    /// <summary>Sessions at once on this node; <see cref="ServerLoad.NoLimit"/>: no limit.</summary>
+    /// <summary>The maximum number of concurrent sessions on this node, or <see cref="ServerLoad.NoLimit"/>.</summary>
     public int MaxConnections { get; private set; } = ServerLoad.NoLimit;
 
     /// <summary>The value of the cookie that binds a client to it.</summary>
     public byte[] Cookie { get; private set; } = [];
 
-    /// <summary>Mode http: a connection to it serves one client only, whom the server knows by it.</summary>
+    /// <summary>Mode http: true if each connection identifies one client to the server and so cannot be shared.</summary>
     public bool IsPrivate => Settings!.SendProxy != ProxyHeader.None || Backend.Settings.Balancing.SourceClient;
 
-    /// <summary>Number in the backend's stick table; -1: it has none.</summary>
-    public int Number { get; set; } = -1;
+    /// <summary>The server's number in the backend's stick table, or -1.</summary>
+    public int StickId { get; set; } = -1;
 
-    /// <summary>In the pool: it takes new sessions, or at least those that are bound to it.</summary>
+    /// <summary>True if the server is in the pool, even if only for bound sessions.</summary>
     public bool InPool { get; set; }
 
-    /// <summary>In the pool for sessions that are bound to nobody: whoever waits for any server may have it.</summary>
-    public bool TakesNew { get; set; }
+    /// <summary>True if the server also accepts unbound sessions, including those in the backend's queue.</summary>
+    public bool AcceptsNewSessions { get; set; }
 
     /// <summary>State of the smooth round robin.</summary>
     public int Score { get; set; }
 
-    public bool HasRoom => Load.Open < MaxConnections;
+    public bool HasFreeSlot => Load.Open < MaxConnections;
 
-    /// <summary>How it is spoken to by TLS; null: without.</summary>
+    /// <summary>The TLS client configuration; null without TLS.</summary>
     public TlsPeer? Tls { get; private set; }
 
     /// <param name="tls">Null: without TLS.</param>
     public void Apply(PoolServer settings, TlsConnector? tls)
     {
         var former = Settings;
-        var speaksOtherwise = tls != Tls?.Connector || settings.Host != former?.Host || SpeaksHttp2 != Backend.Settings.Http.SpeaksHttp2;
-        SpeaksHttp2 = Backend.Settings.Http.SpeaksHttp2;
-        if (speaksOtherwise)
+        var protocolChanged = tls != Tls?.Connector || settings.Host != former?.Host || UsesHttp2 != Backend.Settings.Http.UsesHttp2;
+        UsesHttp2 = Backend.Settings.Http.UsesHttp2;
+        if (protocolChanged)
             Tls = tls is null ? null : new TlsPeer(tls, settings.Host);
-        if (former is not null && (speaksOtherwise || !former.Endpoint.Equals(settings.Endpoint) || former.SendProxy != settings.SendProxy))
+        if (former is not null && (protocolChanged || !former.Endpoint.Equals(settings.Endpoint) || former.SendProxy != settings.SendProxy))
         {
             Generation++;
             Idle.Clear();
@@ -99,20 +101,20 @@ internal sealed class LoopServer
         Cookie = Encoding.ASCII.GetBytes(settings.Cookie.Length > 0 ? settings.Cookie : settings.Name);
     }
 
-    /// <summary>A connection over one more stream; null: none has a place for it.</summary>
+    /// <summary>Opens a stream on an existing HTTP/2 connection. Returns null if none has capacity.</summary>
     public ServerConnection? OpenStream(Exchange user)
     {
-        foreach (var streams in Streams)
+        foreach (var streams in Http2Connections)
         {
-            if (streams.HasPlace && streams.Generation == Generation)
-                return streams.Carrier.Open(user, uses: 1);
+            if (streams.CanOpenStream && streams.Generation == Generation)
+                return streams.Transport.OpenStream(user, uses: 1);
         }
 
         return null;
     }
 
     /// <summary>Counts bytes from and to clients.</summary>
-    public void Count(long bytesIn, long bytesOut)
+    public void CountBytes(long bytesIn, long bytesOut)
     {
         if (bytesIn > 0)
             Counters.Add(ServerCounter.BytesIn, bytesIn);
@@ -120,24 +122,24 @@ internal sealed class LoopServer
             Counters.Add(ServerCounter.BytesOut, bytesOut);
     }
 
-    /// <summary>An attempt to connect to it begins.</summary>
+    /// <summary>Counts the start of a connection attempt.</summary>
     public void CountAttempt()
     {
         Counters.Add(ServerCounter.Exchange + ExchangeCounter.Connects, 1);
         Backend.Counters.Add(ExchangeCounter.Connects, 1);
     }
 
-    /// <summary>An attempt to connect to it has failed.</summary>
-    /// <param name="isRequest">Of mode http.</param>
+    /// <summary>Counts a failed connection attempt.</summary>
+    /// <param name="isRequest">True in mode http.</param>
     public void CountFailure(bool isRequest)
     {
         Counters.Add(ServerCounter.ConnectErrors, 1);
-        Erred();
+        RecordConnectionError();
         if (isRequest)
-            AnsweredBadly();
+            RecordBadResponse();
     }
 
-    /// <summary>A session or request begins at it.</summary>
+    /// <summary>Counts the start of a session or request.</summary>
     public void CountSession(long now)
     {
         Counters.Add(ServerCounter.Connected, 1);
@@ -145,43 +147,43 @@ internal sealed class LoopServer
         Backend.Counters.Set(ExchangeCounter.LastSession, now);
     }
 
-    /// <summary>A request goes over a connection that was there already.</summary>
+    /// <summary>Counts a request that reuses a connection.</summary>
     public void CountReuse()
     {
         Counters.Add(ServerCounter.Exchange + ExchangeCounter.Reuses, 1);
         Backend.Counters.Add(ExchangeCounter.Reuses, 1);
     }
 
-    /// <summary>It refused or reset a connection, or did not answer one.</summary>
-    public void Erred() => Load.Errors.Add();
+    /// <summary>Records that the server refused, reset or did not accept a connection.</summary>
+    public void RecordConnectionError() => Load.ConnectionErrors.RecordFailure();
 
-    /// <summary>It did not agree with us on TLS.</summary>
-    public void Misspoke(string fault)
+    public void RecordHandshakeError(string fault)
     {
-        Load.HandshakeFault = fault;
+        Load.HandshakeError = fault;
         Counters.Add(ServerCounter.HandshakeErrors, 1);
     }
 
-    /// <summary>It served somebody.</summary>
-    public void Served() => Load.Errors.End();
+    /// <summary>Resets the count of consecutive connection errors.</summary>
+    public void RecordSuccess() => Load.ConnectionErrors.RecordSuccess();
 
-    /// <summary>A request had no good answer.</summary>
-    public void AnsweredBadly() => Load.BadAnswers.Add();
+    /// <summary>Records a request that did not get a good response.</summary>
+    public void RecordBadResponse() => Load.BadResponses.RecordFailure();
 
-    /// <summary>A request had an answer.</summary>
-    /// <param name="status">100-599. HAProxy (http_ana.c): 5xx says that the server is not well, but for 501 and 505, which are about the request.</param>
-    public void Answered(int status)
+    /// <summary>Records a response.</summary>
+    /// <param name="status">
+    /// 100-599. As in HAProxy (http_ana.c), 5xx counts as a server failure, except 501 and 505, which concern the request.
+    /// </param>
+    public void RecordResponse(int status)
     {
-        Served();
+        RecordSuccess();
         if (status < 500 || status is 501 or 505)
-            Load.BadAnswers.End();
+            Load.BadResponses.RecordSuccess();
         else
-            AnsweredBadly();
+            RecordBadResponse();
     }
 
-    /// <summary>Takes a place if there is one.</summary>
-    public bool TryEnter() => Load.TryEnter(MaxConnections);
+    public bool TryAcquireSlot() => Load.TryAcquire(MaxConnections);
 
-    /// <summary>Gives a place back, to whoever waits for it longest.</summary>
-    public void Leave() => Backend.Release(this);
+    /// <summary>Releases a slot, handing it to the oldest waiter if there is one.</summary>
+    public void ReleaseSlot() => Backend.ReleaseSlot(this);
 }

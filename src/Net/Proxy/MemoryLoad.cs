@@ -1,11 +1,11 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Memory that is taken, and from where on it is short: of the machine or, where it has a limit of its own, of the container or service. What files could give
-/// back does not count. As the runtime found it at its last garbage collection.
+/// The memory in use and the low-memory threshold, for the host or, if it has its own limit, the container or service. Reclaimable file
+/// cache is excluded. The values are from the last garbage collection.
 /// </summary>
-/// <param name="Used">Bytes.</param>
-/// <param name="High">Bytes: 90 % of all there is, on large machines up to 97 %, unless the runtime is told otherwise (DOTNET_GCHighMemPercent).</param>
+/// <param name="Used">In bytes.</param>
+/// <param name="High">In bytes: 90% of the total, or up to 97% on large hosts, unless DOTNET_GCHighMemPercent overrides it.</param>
 public readonly record struct MemoryLoad(long Used, long High)
 {
     public bool IsHigh => Used > High;

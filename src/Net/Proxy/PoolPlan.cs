@@ -4,17 +4,17 @@ using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>A pool with what all loops share of it: made once per replacement, on the caller's thread.</summary>
-/// <param name="Waiting">Who waits for any server of the backend; the same for every pool of it.</param>
-/// <param name="Cells">The backend's counters by loop.</param>
-/// <param name="Table">For the hashing algorithms, of the servers that come first; null with the others.</param>
-/// <param name="Stick">Keys and their servers; null: no session is bound by a table.</param>
-/// <param name="Tls">How servers are spoken to; null: without TLS.</param>
-/// <param name="OverflowTable">The same for the servers that help out.</param>
-/// <param name="Http">What mode http does with its messages, by loop; null: nothing.</param>
+/// <summary>A pool with the state that all loops share. Created once per replacement, on the caller's thread.</summary>
+/// <param name="Waiting">The state of the backend's queue, the same for all of its pools.</param>
+/// <param name="Cells">The backend's counters, by loop.</param>
+/// <param name="Table">The hash table of the primary servers; null for non-hashing algorithms.</param>
+/// <param name="Stick">The stick table, or null.</param>
+/// <param name="Tls">The TLS client configuration; null without TLS.</param>
+/// <param name="OverflowTable">The hash table of the overflow servers.</param>
+/// <param name="Http">The backend's HTTP processing, by loop; null entries if it has none.</param>
 internal sealed record PoolPlan(
     ServerPool Pool,
-    WaitBoard Waiting,
+    SharedQueueState Waiting,
     ImmutableArray<CounterCell> Cells,
     ImmutableArray<PlannedServer> Servers,
     StickTable? Stick,
@@ -24,7 +24,7 @@ internal sealed record PoolPlan(
     ImmutableArray<HttpStage?> Http);
 
 /// <summary>One server of a <see cref="PoolPlan"/>.</summary>
-/// <param name="OnlyBound">It takes no new sessions, only those that are bound to it.</param>
-/// <param name="Number">In the stick table; -1: it has none.</param>
-/// <param name="Cells">Its counters by loop.</param>
+/// <param name="OnlyBound">True if the server accepts only sessions that are bound to it.</param>
+/// <param name="Number">Its number in the stick table, or -1.</param>
+/// <param name="Cells">Its counters, by loop.</param>
 internal sealed record PlannedServer(PoolServer Settings, bool OnlyBound, ServerLoad Load, int Number, ImmutableArray<CounterCell> Cells);

@@ -5,29 +5,29 @@ using HaActors.Net.Proxy.Http;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Carries bytes from one connection to the other, and knows where they end: with the source, or with the body of a message. It reads only while
-/// the sink takes what was read (backpressure), so at most one buffer or one pipe of bytes is between the two. Small reads are copied through
-/// the loop's input; a long run of bytes that need no look is spliced through a pipe.
+/// Moves bytes from one connection to another, until the source closes or a message body ends. It reads only as fast as the sink accepts
+/// data (backpressure), so it holds at most one buffer or pipe. Small reads are copied through the loop's input buffer. Long runs that need
+/// no parsing are spliced through a pipe.
 /// </summary>
 internal sealed unsafe class Pump
 {
-    // Reads in one go before other sessions get their turn.
+    // The consecutive reads before yielding to other sessions.
     private const int TurnsBeforeYield = 8;
 
-    // Full reads in a row after which a source counts as bulk. Two splices cost about what copying one buffer of 16 kB does, so a single full
-    // buffer could still be a short answer. A body of known length that is long enough is bulk from its first byte on.
+    // The consecutive full reads after which a source counts as bulk. Two splices cost about as much as copying a 16 kB buffer, and one
+    // full buffer may still be a short response. A long enough body of known length is bulk from the start.
     private const int BulkAfterFullReads = 2;
 
-    // Below the first a splice costs more than copies; one that finds less than the second was not worth its two calls.
-    private const int LeastSplice = 2 * NodeSettings.LeastBufferSize;
-    private const int LeastBurst = NodeSettings.LeastBufferSize / 2;
+    // Below MinSpliceLength, splicing costs more than copying. A splice that moves less than MinSpliceResult was not worth its two calls.
+    private const int MinSpliceLength = 2 * NodeSettings.MinBufferSize;
+    private const int MinSpliceResult = NodeSettings.MinBufferSize / 2;
 
     private Connection _source = null!;
     private Connection? _sink;
     private BodyKind _kind;
-    private long _left;
-    private ChunkedBody? _chunked;      // made for the first one
-    private byte* _buffer;              // rented while it holds bytes, from the first to the second
+    private long _remaining;
+    private ChunkedBody? _chunked;      // created for the first chunked body
+    private byte* _buffer;              // rented while it holds bytes, which lie between _start and _end
     private int _start, _end;
     private Pipe? _pipe;
     private int _fullReads;
@@ -37,45 +37,45 @@ internal sealed unsafe class Pump
     public PumpState State { get; private set; }
 
     /// <summary>Whether no more will be delivered.</summary>
-    public bool IsOver => State >= PumpState.Finished;
+    public bool IsDone => State >= PumpState.Finished;
 
     /// <summary>Whether bytes wait for the sink.</summary>
     public bool IsBlocked => _end > _start || _pipe is { Length: > 0 };
 
-    /// <summary>Whether the source has given all.</summary>
+    /// <summary>True once the whole body has been read from the source.</summary>
     public bool IsAllRead => _allRead;
 
-    /// <summary>The sink is told the end of sending behind these bytes, in the same turn. Set after <see cref="Begin"/>.</summary>
+    /// <summary>True if the sink is shut down right after these bytes, in the same iteration. Set after <see cref="Begin"/>.</summary>
     public bool IsLast { get; set; }
 
-    /// <summary>Compresses what passes; null: it passes as it is. Set after <see cref="Begin"/>.</summary>
+    /// <summary>Compresses the body; null forwards it unchanged. Set after <see cref="Begin"/>.</summary>
     public BodyEncoder? Encoder { get; set; }
 
-    /// <summary>Records what passes, and has what must pass again after <see cref="Rewind"/>. Set after <see cref="Begin"/>.</summary>
+    /// <summary>Records the body, so it can be resent after <see cref="Rewind"/>. Set after <see cref="Begin"/>.</summary>
     public BodyReplay? Replay { get; set; }
 
     /// <summary>The whole body has passed between two HTTP/2 streams, and the source may still send trailers.</summary>
     public bool AwaitsTrailers => _sink?.Stream is { AwaitsSource: true };
 
-    /// <summary>Bytes that were read since the last call.</summary>
-    public int TakeMoved()
+    /// <summary>Returns the number of bytes read since the last call.</summary>
+    public int TakeByteCount()
     {
         (var moved, _moved) = (_moved, 0);
         return moved;
     }
 
-    /// <summary>Bytes in the loop's input, behind the body's end; valid right after a call that read.</summary>
+    /// <summary>The offset of the bytes after the body in the loop's input buffer. Valid only directly after a call that read.</summary>
     public ushort ExcessStart { get; private set; }
 
     public ushort ExcessLength { get; private set; }
 
     /// <summary>Begins a body.</summary>
-    /// <param name="length">With <see cref="BodyKind.Length"/>.</param>
-    /// <param name="decodes">With <see cref="BodyKind.Chunked"/>: passes the content only.</param>
+    /// <param name="length">The length for <see cref="BodyKind.Length"/>.</param>
+    /// <param name="decodes">For <see cref="BodyKind.Chunked"/>: true to forward only the content.</param>
     public void Begin(BodyKind kind, long length, Connection source, Connection? sink, bool decodes = false)
     {
-        (_kind, _left, _source, Replay) = (kind, length, source, null);
-        SendTo(sink);
+        (_kind, _remaining, _source, Replay) = (kind, length, source, null);
+        SetSink(sink);
         _allRead = kind == BodyKind.None;
         (State, IsLast, _moved, ExcessLength) = (PumpState.Waiting, false, 0, 0);
         _fullReads = kind == BodyKind.Length ? BulkAfterFullReads : 0;
@@ -83,8 +83,8 @@ internal sealed unsafe class Pump
             (_chunked ??= new ChunkedBody()).Begin(decodes);
     }
 
-    /// <summary>Sets who gets what is read from now on.</summary>
-    public void SendTo(Connection? sink)
+    /// <summary>Sets the connection that receives the data from now on.</summary>
+    public void SetSink(Connection? sink)
     {
         _sink = sink;
         if (sink?.Stream is { } stream)
@@ -99,40 +99,40 @@ internal sealed unsafe class Pump
         Replay?.Rewind();
     }
 
-    /// <summary>Takes bytes of the body that are in the loop's input already.</summary>
-    /// <param name="at">Where they begin in <see cref="LoopMemory.Room"/>.</param>
-    /// <param name="count">How many there are; those behind the body's end become the excess.</param>
-    /// <param name="start">Where what is to be passed on begins in the room.</param>
-    /// <param name="length">How much of it there is.</param>
-    public void Take(int at, int count, out int start, out int length)
+    /// <summary>Processes body bytes that are already in the loop's input buffer.</summary>
+    /// <param name="at">Their offset in <see cref="LoopMemory.InputWithMargin"/>.</param>
+    /// <param name="count">Their length. Bytes after the end of the body become the excess.</param>
+    /// <param name="start">The offset of the bytes to forward, in the same buffer.</param>
+    /// <param name="length">The length of the bytes to forward.</param>
+    public void ConsumeInput(int at, int count, out int start, out int length)
     {
-        (var taken, start, length) = (0, at, 0);
+        (var consumed, start, length) = (0, at, 0);
         switch (_kind)
         {
             case BodyKind.UntilClose:
-                taken = length = count;
+                consumed = length = count;
                 break;
             case BodyKind.Length:
-                taken = length = (int)Math.Min(count, _left);
-                _left -= taken;
-                _allRead = _left == 0;
+                consumed = length = (int)Math.Min(count, _remaining);
+                _remaining -= consumed;
+                _allRead = _remaining == 0;
                 break;
             case BodyKind.Chunked:
-                taken = _chunked!.Filter.Run(Memory.Room, at, count, out start, out length);
-                _allRead = _chunked!.Filter.IsOver;
-                if (_chunked!.Filter.IsBad)
+                consumed = _chunked!.Filter.Run(Memory.InputWithMargin, at, count, out start, out length);
+                _allRead = _chunked!.Filter.IsComplete;
+                if (_chunked!.Filter.IsMalformed)
                     State = PumpState.Malformed;
                 break;
         }
 
         if (length == 0)
             start = at;
-        _moved += taken;
-        (ExcessStart, ExcessLength) = ((ushort)(at + taken), (ushort)(count - taken));
+        _moved += consumed;
+        (ExcessStart, ExcessLength) = ((ushort)(at + consumed), (ushort)(count - consumed));
     }
 
-    /// <summary>Sends bytes, or keeps them until the sink has room.</summary>
-    /// <param name="isEnd">Nothing is behind them, though the source has not said so.</param>
+    /// <summary>Sends bytes, or buffers them until the sink is writable.</summary>
+    /// <param name="isEnd">True if these are the last bytes, although end of stream has not been read yet.</param>
     public void Deliver(byte* bytes, int count, bool isEnd = false)
     {
         Encoder?.Encode(ref bytes, ref count, _allRead, _allRead && _kind == BodyKind.Chunked ? _chunked!.Trailers : "\r\n"u8);
@@ -155,14 +155,14 @@ internal sealed unsafe class Pump
         _end = count;
         Buffer.MemoryCopy(bytes + sent, _buffer + sent, count - sent, count - sent);
         if (_sink.Writable)
-            _sink.AwaitRoom();
+            _sink.WaitForWritable();
     }
 
-    /// <summary>Moves what can be moved now.</summary>
+    /// <summary>Moves as much data as possible.</summary>
     public PumpState Run()
     {
         ExcessLength = 0;
-        for (var turn = 0; !IsOver; turn++)
+        for (var turn = 0; !IsDone; turn++)
         {
             if (IsBlocked && !Flush())
                 break;
@@ -179,7 +179,7 @@ internal sealed unsafe class Pump
                 return State = PumpState.Waiting;
             if (turn >= TurnsBeforeYield)
                 return State = PumpState.Yielded;
-            if (_fullReads >= BulkAfterFullReads && Unseen >= LeastSplice && _source.IsPlain && _sink!.IsPlain && Encoder is null
+            if (_fullReads >= BulkAfterFullReads && SpliceableBytes >= MinSpliceLength && _source.IsPlain && _sink!.IsPlain && Encoder is null
                 && (_pipe ??= Memory.RentPipe()) is { } pipe)
             {
                 Splice(pipe);
@@ -190,12 +190,12 @@ internal sealed unsafe class Pump
             }
         }
 
-        if (IsOver)
+        if (IsDone)
             Release();
         return State;
     }
 
-    /// <summary>Gives back what it holds.</summary>
+    /// <summary>Releases the buffer, pipe and encoder.</summary>
     public void Release()
     {
         if (_buffer != null)
@@ -209,63 +209,63 @@ internal sealed unsafe class Pump
 
     private LoopMemory Memory => _source.Loop.Memory;
 
-    /// <summary>Bytes that may pass without being looked at.</summary>
-    private long Unseen => _kind switch
+    /// <summary>The number of bytes that can be forwarded without parsing.</summary>
+    private long SpliceableBytes => _kind switch
     {
-        BodyKind.Length => _left,
-        BodyKind.Chunked => _chunked!.Filter.DataLeft,
+        BodyKind.Length => _remaining,
+        BodyKind.Chunked => _chunked!.Filter.DataRemaining,
         _ => long.MaxValue,
     };
 
     private void Copy()
     {
         var input = Memory.Input;
-        // One byte more than the body has: a short read then says that there is nothing behind it, which spares the next reader a call.
-        var most = _kind == BodyKind.Length ? (int)Math.Min(_left + 1, Memory.BufferSize) : Memory.BufferSize;
-        var got = _source.Receive(input, most);
-        if (got <= 0)
+        // Request one byte more than the body has. A short read then proves that nothing follows, which saves the next reader a call.
+        var max = _kind == BodyKind.Length ? (int)Math.Min(_remaining + 1, Memory.BufferSize) : Memory.BufferSize;
+        var received = _source.Receive(input, max);
+        if (received <= 0)
         {
-            EndOfRead(got);
+            OnEmptyRead(received);
             return;
         }
 
-        _fullReads = got == Memory.BufferSize ? _fullReads + 1 : 0;
-        Take(LoopMemory.BufferMargin, got, out var start, out var length);
-        // A source that has ended gives nothing behind a short read but its end, which then leaves together with these bytes.
-        var isEnd = _kind == BodyKind.UntilClose && _source.HungUp && got < most && _source.IsPlain;
+        _fullReads = received == Memory.BufferSize ? _fullReads + 1 : 0;
+        ConsumeInput(LoopMemory.BufferMargin, received, out var start, out var length);
+        // After a hang-up, only end of stream can follow a short read, so it is sent together with these bytes.
+        var isEnd = _kind == BodyKind.UntilClose && _source.HungUp && received < max && _source.IsPlain;
         if (length > 0)
             Replay?.Record(input - LoopMemory.BufferMargin + start, length);
-        if ((length > 0 || (_allRead && Encoder is not null)) && !IsOver)
+        if ((length > 0 || (_allRead && Encoder is not null)) && !IsDone)
             Deliver(input - LoopMemory.BufferMargin + start, length, isEnd);
     }
 
     private void Splice(Pipe pipe)
     {
-        var got = pipe.Fill(_source.Fd, (int)Math.Min(Unseen, LoopMemory.PipeSize));
-        if (got <= 0)
+        var received = pipe.Fill(_source.Fd, (int)Math.Min(SpliceableBytes, LoopMemory.PipeSize));
+        if (received <= 0)
         {
-            EndOfRead(got);
+            OnEmptyRead(received);
             return;
         }
 
-        if (got < LeastBurst)
+        if (received < MinSpliceResult)
             _fullReads = 0;
         _source.LastActive = _source.Loop.Now;
-        _moved += got;
+        _moved += received;
         if (_kind == BodyKind.Length)
-            _allRead = (_left -= got) == 0;
+            _allRead = (_remaining -= received) == 0;
         else if (_kind == BodyKind.Chunked)
-            _chunked!.Filter.SkipData(got);
+            _chunked!.Filter.SkipData(received);
     }
 
-    private void EndOfRead(int got)
+    private void OnEmptyRead(int received)
     {
-        if (got < 0 && Connection.WouldBlock())
+        if (received < 0 && Connection.WouldBlock())
         {
             State = PumpState.Waiting;
-            _sink!.SendHeld();
+            _sink!.Uncork();
         }
-        else if (got == 0 && _kind == BodyKind.UntilClose)
+        else if (received == 0 && _kind == BodyKind.UntilClose)
         {
             _allRead = true;
         }
@@ -278,18 +278,18 @@ internal sealed unsafe class Pump
         ReleasePipe();
     }
 
-    /// <summary>Sends what waits; false if some still waits or the sink broke.</summary>
+    /// <summary>Sends the buffered bytes. Returns false if the sink is full or has failed.</summary>
     private bool Flush()
     {
         State = PumpState.Waiting;
         if (!_sink!.Writable)
             return false;
         var left = _pipe is { Length: > 0 } ? _pipe.Length : _end - _start;
-        var sent = _pipe is { Length: > 0 } ? _pipe.Empty(_sink.Fd) : _sink.Send(_buffer + _start, left);
+        var sent = _pipe is { Length: > 0 } ? _pipe.Drain(_sink.Fd) : _sink.Send(_buffer + _start, left);
         if (sent < 0)
         {
             if (Connection.WouldBlock())
-                _sink.AwaitRoom();
+                _sink.WaitForWritable();
             else
                 State = PumpState.SinkBroken;
             return false;
@@ -303,14 +303,14 @@ internal sealed unsafe class Pump
             _start = _end = 0;
         }
 
-        // The source could not go on before.
+        // The source was blocked until now, so restart its timeout.
         if (!IsBlocked)
             _source.LastActive = _source.Loop.Now;
 
         // A short send means that the socket is full; a short splice may only mean that one more call is needed.
         if (sent == left || _pipe is { Length: > 0 })
             return true;
-        _sink.AwaitRoom();
+        _sink.WaitForWritable();
         return false;
     }
 

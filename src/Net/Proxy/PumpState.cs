@@ -1,23 +1,23 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>How far a <see cref="Pump"/> came.</summary>
+/// <summary>The state of a <see cref="Pump"/>.</summary>
 internal enum PumpState : byte
 {
     /// <summary>Nothing to do until an event.</summary>
     Waiting,
 
-    /// <summary>There is more to do at once; it stopped so that other sessions get their turn.</summary>
+    /// <summary>The pump has more to do, but stopped to let other sessions run.</summary>
     Yielded,
 
-    /// <summary>All is delivered.</summary>
+    /// <summary>All data has been delivered.</summary>
     Finished,
 
-    /// <summary>The source broke, or ended too early; all that could be read of it is delivered.</summary>
+    /// <summary>The source failed or ended prematurely. All data read from it has been delivered.</summary>
     SourceBroken,
 
-    /// <summary>The sink broke; what it did not take is lost.</summary>
+    /// <summary>The sink failed. Undelivered data is lost.</summary>
     SinkBroken,
 
-    /// <summary>The source broke the rules of the chunked coding.</summary>
+    /// <summary>The source sent invalid chunked coding.</summary>
     Malformed,
 }

@@ -1,20 +1,20 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>How much a counter grew in the last whole second, and in the busiest one. Used under the data plane's lock.</summary>
+/// <summary>The growth of a counter in the last full second, and its peak. Used under the data plane's lock.</summary>
 internal sealed class RateMeter
 {
-    private long _before;
+    private long _previousTotal;
 
     public long Current { get; private set; }
 
-    public long Most { get; private set; }
+    public long Peak { get; private set; }
 
-    public void ForgetMost() => Most = Current;
+    public void ResetPeak() => Peak = Current;
 
-    /// <summary>Takes a reading; once a second.</summary>
+    /// <summary>Samples the counter. Called once a second.</summary>
     public void Sample(long total)
     {
-        (Current, _before) = (total - _before, total);
-        Most = Math.Max(Most, Current);
+        (Current, _previousTotal) = (total - _previousTotal, total);
+        Peak = Math.Max(Peak, Current);
     }
 }

@@ -2,27 +2,29 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>What a session does whose attempt to connect has failed.</summary>
+/// <summary>The action after a failed connection attempt.</summary>
 internal enum NextAttempt
 {
-    /// <summary>It gives up.</summary>
+    /// <summary>Give up.</summary>
     None,
 
-    /// <summary>Asks another server at once.</summary>
+    /// <summary>Try another server immediately.</summary>
     Elsewhere,
 
-    /// <summary>Asks the same server again, after <see cref="RetryPolicy.PauseMilliseconds"/> at most.</summary>
+    /// <summary>Retry the same server after at most <see cref="RetryPolicy.PauseMilliseconds"/>.</summary>
     SameServer,
 }
 
 /// <summary>How often a session tries to connect, and where.</summary>
 internal static class RetryPolicy
 {
-    /// <summary>HAProxy waits for a second before it asks a server again that has just refused (doc/configuration.txt, "retries").</summary>
+    /// <summary>
+    /// HAProxy waits one second before retrying a server that has just refused a connection (doc/configuration.txt, "retries").
+    /// </summary>
     public const long PauseMilliseconds = 1000;
 
-    /// <param name="attempts">So far, with the one that has failed.</param>
-    public static NextAttempt After(this BalanceSettings settings, int attempts) => settings.Redispatch switch
+    /// <param name="attempts">The attempts so far, including the failed one.</param>
+    public static NextAttempt NextAttemptAfter(this BalanceSettings settings, int attempts) => settings.Redispatch switch
     {
         _ when attempts > settings.Retries => NextAttempt.None,
         Redispatch.Each => NextAttempt.Elsewhere,

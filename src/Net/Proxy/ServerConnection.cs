@@ -5,131 +5,133 @@ using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>How far a connection to a server came.</summary>
+/// <summary>The result of connecting to a server.</summary>
 internal enum ConnectResult
 {
-    /// <summary>An event will tell more.</summary>
+    /// <summary>The attempt continues at the next event.</summary>
     Pending,
 
-    /// <summary>It may be spoken on.</summary>
+    /// <summary>The connection is ready for use.</summary>
     Connected,
 
-    /// <summary>The server refused, or there is no way to it.</summary>
+    /// <summary>The server refused the connection or is unreachable.</summary>
     Refused,
 
-    /// <summary>The server could not agree with us on TLS.</summary>
+    /// <summary>The TLS handshake failed.</summary>
     HandshakeFailed,
 
-    /// <summary>This node has no socket or memory for it, or no socket that may speak from the client's address: no fault of the server.</summary>
+    /// <summary>This node has no socket or memory left, or cannot bind to the client's address. Not a server failure.</summary>
     NoResources,
 
-    /// <summary>All ports of this node are in use for connections to that very server: no fault of it, and another one may still be had.</summary>
+    /// <summary>This node has no free source port for this server. Not a server failure; another server may still be reachable.</summary>
     NoPort,
 }
 
 /// <summary>
-/// A connection to a server: used by one <see cref="Exchange"/> at a time, and between two requests kept for its client
-/// (<see cref="ConnectionReuse"/>) or idle (<see cref="IdleConnections"/>). One of HTTP/2 carries others, each of which runs over a stream and has a user.
-/// The object serves one connection after another.
+/// A connection to a server, used by one <see cref="Exchange"/> at a time. Between requests it is either kept for its client
+/// (<see cref="ConnectionReuse"/>) or idle (<see cref="IdleConnectionPool"/>). An HTTP/2 connection carries other instances, each of which
+/// runs over a stream for one exchange. Reused for successive connections.
 /// </summary>
-/// <param name="index">Place in <see cref="EventLoop.ServerConnections"/>.</param>
-internal sealed class ServerConnection(EventLoop loop, int index) : Connection(loop, EventLoop.Token(TokenKind.Server, index)), IStreamUser
+/// <param name="index">The index in <see cref="EventLoop.ServerConnections"/>.</param>
+internal sealed class ServerConnection(EventLoop loop, int index) : Connection(loop, EventLoop.Token(TokenKind.Server, index)), IStreamOwner
 {
     private LoopServer? _server;
     private Exchange? _user;
     private int _generation;
     private bool _isKept;       // between two requests of its only client
-    private bool _isSecuring;
-    private ServerStreams? _streams;    // that it carries
-    private Http2Stream? _own;          // made for the first one that it runs over
+    private bool _isHandshaking;
+    private Http2ServerConnection? _http2;    // set if this connection carries HTTP/2 streams
+    private Http2Stream? _ownStream;          // created the first time this object runs over a stream
 
-    /// <summary>Requests that it has carried before this one.</summary>
+    /// <summary>The number of requests carried before the current one.</summary>
     public int Uses { get; private set; }
 
-    /// <summary>It belongs to one client: the server has been told who that is, sees its address, or knows it by a handshake.</summary>
+    /// <summary>
+    /// True if the connection belongs to one client, which the server knows by PROXY header, source address or authentication.
+    /// </summary>
     public bool IsPrivate { get; private set; }
 
-    /// <summary>Its client is to come back to the server over it: the two have shaken hands on this connection (NTLM, Negotiate).</summary>
-    public bool Binds { get; private set; }
+    /// <summary>True if the client authenticated on this connection (NTLM, Negotiate) and must keep using it.</summary>
+    public bool PinsClient { get; private set; }
 
     public LoopServer Server => _server!;
 
-    /// <summary>Whether another request may follow on it, as far as the connection itself is concerned.</summary>
-    // Bytes or an end that nobody has asked for: the next answer could not be told from them.
-    public bool MayGoOn => !IsStream && !HungUp && _server!.InPool && _generation == _server.Generation && (!Readable || IsQuiet());
+    /// <summary>True if the connection can carry another request. May read from the socket to check.</summary>
+    // Unexpected data or a close could not be distinguished from the next response.
+    public bool CanReuse => !IsStream && !HungUp && _server!.InPool && _generation == _server.Generation && (!Readable || ProbeIdle());
 
-    /// <summary>As <see cref="Http2Stream.IsDenied"/>.</summary>
-    public bool IsDenied => IsStream && _own!.IsDenied;
+    /// <summary>See <see cref="Http2Stream.IsWebSocketDenied"/>.</summary>
+    public bool IsWebSocketDenied => IsStream && _ownStream!.IsWebSocketDenied;
 
-    /// <summary>As <see cref="Http2Stream.WasRefused"/>.</summary>
-    public bool WasRefused => IsStream && _own!.WasRefused;
+    /// <summary>See <see cref="Http2Stream.WasRefused"/>.</summary>
+    public bool WasRefused => IsStream && _ownStream!.WasRefused;
 
-    /// <summary>It lies idle, and carries no stream.</summary>
-    public bool IsResting { get; private set; }
+    /// <summary>True for an HTTP/2 connection that has no streams and is in the idle pool.</summary>
+    public bool IsIdleHttp2 { get; private set; }
 
-    /// <summary>For the list of idle ones.</summary>
-    internal LinkedListNode<ServerConnection> IdlePlace => field ??= new LinkedListNode<ServerConnection>(this);
+    /// <summary>The node for the idle pool's list.</summary>
+    internal LinkedListNode<ServerConnection> IdleNode => field ??= new LinkedListNode<ServerConnection>(this);
 
-    /// <summary>Starts to connect, and to receive events. The user has to close it whatever comes of it.</summary>
-    /// <param name="client">Whose address the server sees if its backend wants that.</param>
+    /// <summary>Starts connecting and registers for events. The caller must close the connection whatever the result.</summary>
+    /// <param name="client">The client's address, used as the source if the backend is configured for that.</param>
     public ConnectResult Connect(LoopServer server, Exchange user, in SocketName client)
     {
         (_server, _user, _generation) = (server, user, server.Generation);
-        (Uses, IsPrivate, Binds, _isSecuring, _isKept) = (0, server.IsPrivate, false, false, false);
+        (Uses, IsPrivate, PinsClient, _isHandshaking, _isKept) = (0, server.IsPrivate, false, false, false);
         var fd = Sockets.Open(server.Address.Family);
         if (fd < 0)
             return ConnectResult.NoResources;
         Attach(fd, connected: false);
-        Sockets.SendAtOnce(fd);
-        // What the client says first goes with the handshake's last packet (HAProxy: tcp-smart-connect).
+        Sockets.SetNoDelay(fd);
+        // Send the client's first data with the last packet of the TCP handshake (HAProxy: tcp-smart-connect).
         if (server.Tls is null)
             Sockets.DelayAcks(fd);
-        if (server.Backend.Settings.Balancing.KeepsAlive)
-            Sockets.KeepAlive(fd, true);
+        if (server.Backend.Settings.Balancing.TcpKeepAlive)
+            Sockets.SetKeepAlive(fd, true);
         if (server.Backend.Settings.Balancing.SourceClient && Sockets.BindToClient(fd, client) < 0)
             return ConnectResult.NoResources;
         return (Sockets.Connect(fd, server.Address) < 0 ? Marshal.GetLastSystemError() : 0) switch
         {
-            0 or Errno.InProgress => Watch() ? ConnectResult.Pending : ConnectResult.NoResources,
-            // The kernel says either (connect(2)); HAProxy's "no free ports".
+            0 or Errno.InProgress => TryRegister() ? ConnectResult.Pending : ConnectResult.NoResources,
+            // The kernel may return either error (connect(2)). HAProxy reports "no free ports".
             Errno.AddressNotAvailable or Errno.Again => ConnectResult.NoPort,
             var error => Errno.IsShortage(error) ? ConnectResult.NoResources : ConnectResult.Refused,
         };
     }
 
-    /// <summary>The server speaks HTTP/2: this connection carries streams from now on.</summary>
-    /// <returns>The one over the first of them.</returns>
-    public ServerConnection Share(Exchange user)
+    /// <summary>Switches this connection to HTTP/2.</summary>
+    /// <returns>The connection object of the first stream.</returns>
+    public ServerConnection StartHttp2(Exchange user)
     {
         _user = null;
-        _streams = Loop.Streams.RentServer();
-        _streams.Begin(this);
+        _http2 = Loop.Streams.RentServer();
+        _http2.Begin(this);
         if (!IsPrivate)
-            _server!.Streams.Add(_streams);
-        return Open(user, uses: 0);
+            _server!.Http2Connections.Add(_http2);
+        return OpenStream(user, uses: 0);
     }
 
-    /// <summary>Begins one more stream.</summary>
-    /// <param name="uses">Requests that the connection has carried before, if that matters.</param>
-    public ServerConnection Open(Exchange user, int uses)
+    /// <summary>Opens another stream.</summary>
+    /// <param name="uses">The number of earlier requests on the connection, where relevant.</param>
+    public ServerConnection OpenStream(Exchange user, int uses)
     {
-        if (IsResting)
+        if (IsIdleHttp2)
             _server!.Idle.Remove(this);
-        IsResting = false;
+        IsIdleHttp2 = false;
         var connection = Loop.ServerConnections.Rent();
-        connection.Begin(this, user, uses);
+        connection.AttachStream(this, user, uses);
         return connection;
     }
 
-    /// <summary>The last stream has ended.</summary>
-    /// <param name="mayGoOn">The server would take more.</param>
-    public void Rest(bool mayGoOn)
+    /// <summary>Moves the connection to the idle pool, or closes it, after its last stream has ended.</summary>
+    /// <param name="canReuse">True if the server would accept more streams.</param>
+    public void OnLastStreamClosed(bool canReuse)
     {
-        if (mayGoOn && !IsPrivate && !_server!.Backend.Settings.Http.ServerClose && !HungUp && _server.InPool && _generation == _server.Generation
-            && _server.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.KeepsIdle)
+        if (canReuse && !IsPrivate && !_server!.Backend.Settings.Http.ServerClose && !HungUp && _server.InPool && _generation == _server.Generation
+            && _server.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.CanKeepIdle)
         {
             LastActive = Loop.Now;
-            IsResting = true;
+            IsIdleHttp2 = true;
             _server.Idle.Add(this);
         }
         else
@@ -138,37 +140,37 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
         }
     }
 
-    void IStreamUser.OnStream(EpollEvents events)
+    void IStreamOwner.OnStreamEvent(EpollEvents events)
     {
-        // As if the server had closed an idle connection in that moment: the request may go elsewhere.
-        if (_own!.WasRefused && Uses == 0)
+        // Treat a refused stream like a stale idle connection, so the request may be retried.
+        if (_ownStream!.WasRefused && Uses == 0)
             Uses = 1;
         OnEvent(events);
     }
 
-    private void Begin(ServerConnection carrier, Exchange user, int uses)
+    private void AttachStream(ServerConnection transport, Exchange user, int uses)
     {
-        (_server, _user, _generation) = (carrier._server, user, carrier._generation);
-        (Uses, IsPrivate, Binds, _isSecuring, _isKept) = (uses, false, false, false, false);
-        _own ??= new Http2Stream(Loop.Streams.Memory, this);
-        Attach(_own, carrier);
-        carrier._streams!.Open(_own);
+        (_server, _user, _generation) = (transport._server, user, transport._generation);
+        (Uses, IsPrivate, PinsClient, _isHandshaking, _isKept) = (uses, false, false, false, false);
+        _ownStream ??= new Http2Stream(Loop.Streams.Memory, this);
+        Attach(_ownStream, transport);
+        transport._http2!.OpenStream(_ownStream);
     }
 
-    private bool HasFailed(EpollEvents events) => (events & (EpollEvents.Error | EpollEvents.HangUp)) != 0 && Sockets.TakeError(Fd) != 0;
+    private bool TakeSocketError(EpollEvents events) => (events & (EpollEvents.Error | EpollEvents.HangUp)) != 0 && Sockets.TakeError(Fd) != 0;
 
-    /// <summary>Begins the handshake of TLS, or goes on with it.</summary>
-    private ConnectResult Secure(TlsPeer peer)
+    /// <summary>Starts or continues the TLS handshake.</summary>
+    private ConnectResult ContinueHandshake(TlsPeer peer)
     {
-        if (!_isSecuring && !ConnectTls(peer))
+        if (!_isHandshaking && !ConnectTls(peer))
             return ConnectResult.NoResources;
-        _isSecuring = true;
+        _isHandshaking = true;
         switch (Handshake())
         {
             case TlsResult.Done:
                 return ConnectResult.Connected;
             case TlsResult.Ended or TlsResult.Broken:
-                _server!.Misspoke(HandshakeFault);
+                _server!.RecordHandshakeError(HandshakeError);
                 return ConnectResult.HandshakeFailed;
             default:
                 return ConnectResult.Pending;
@@ -176,19 +178,19 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     }
 
     /// <summary>
-    /// The answer is not here as a whole: the server may hold the rest back until we have acknowledged what is (Nagle's algorithm). On later
-    /// requests the kernel waits in any case.
+    /// Acknowledges a partial response immediately, because the server may hold back the rest until then (Nagle's algorithm). On later
+    /// requests the kernel delays the ACK regardless.
     /// </summary>
-    public void AwaitRest()
+    public void AckPartialResponse()
     {
         if (Uses == 0)
-            AckAtOnce();
+            QuickAck();
     }
 
-    /// <summary>The server wants to know the client by this connection: nobody else may use it.</summary>
-    public void Bind() => IsPrivate = Binds = true;
+    /// <summary>Reserves the connection for its client, which the server identifies by it.</summary>
+    public void PinToClient() => IsPrivate = PinsClient = true;
 
-    /// <summary>Carries another request.</summary>
+    /// <summary>Assigns the connection to another request.</summary>
     public void Use(Exchange user)
     {
         (_user, _isKept) = (user, false);
@@ -196,13 +198,13 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
         LastActive = Loop.Now;
     }
 
-    /// <summary>Leaves it to its client's next request; false: it cannot carry another.</summary>
-    public bool TryKeep() => _isKept = MayGoOn;
+    /// <summary>Keeps the connection for its client's next request. Returns false if it is not reusable.</summary>
+    public bool TryKeep() => _isKept = CanReuse;
 
-    /// <summary>Leaves it to anybody's next request, if it can carry another.</summary>
+    /// <summary>Returns the connection to the idle pool if it is reusable, and closes it otherwise.</summary>
     public void Release()
     {
-        if (_server!.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.KeepsIdle && MayGoOn)
+        if (_server!.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.CanKeepIdle && CanReuse)
         {
             _user = null;
             LastActive = Loop.Now;
@@ -218,62 +220,62 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     {
         if (Fd < 0)
             return;
-        Note(events);
-        if (_streams is not null)
+        OnEvents(events);
+        if (_http2 is not null)
         {
-            _streams.Move();
+            _http2.Process();
             return;
         }
 
         if (_user is not { } user || _isKept)
         {
-            LookIdle();
+            OnIdleEvent();
             return;
         }
 
         if (user.State == ExchangeState.Connecting)
         {
-            // Who the client is comes before TLS, as HAProxy does it: the header is for whoever takes the connection.
-            var isTaken = _isSecuring || (!HasFailed(events) && user.Session.Introduction.Tell(_server!, Fd, user.Session.Client));
-            user.GoOn(!isTaken ? ConnectResult.Refused : _server!.Tls is { } peer ? Secure(peer) : ConnectResult.Connected);
+            // As in HAProxy, the PROXY header precedes TLS, because it is meant for the program that accepts the connection.
+            var isEstablished = _isHandshaking || (!TakeSocketError(events) && user.Session.Endpoints.TrySendProxyHeader(_server!, Fd, user.Session.Client));
+            user.ContinueConnect(!isEstablished ? ConnectResult.Refused : _server!.Tls is { } peer ? ContinueHandshake(peer) : ConnectResult.Connected);
         }
 
-        user.Owner.Move();
+        user.Owner.Process();
     }
 
-    /// <summary>Gives the connection up if something has happened on it between two requests.</summary>
-    private void LookIdle()
+    /// <summary>Closes the connection if data or a close has arrived between requests.</summary>
+    private void OnIdleEvent()
     {
-        // Inside TLS, events are no payload yet: a server may send session tickets at any time (RFC 8446 section 4.6.1). A look takes
-        // what has come, and with it a close_notify: what is not quiet then must not be used again.
-        var isQuiet = IsPlain ? !Readable && !HungUp : !HungUp && IsQuiet();
+        // With TLS, an event need not mean payload: a server may send session tickets at any time (RFC 8446 section 4.6.1). The probe
+        // consumes what has arrived, including close_notify, so a connection that fails it must not be reused.
+        var isQuiet = IsPlain ? !Readable && !HungUp : !HungUp && ProbeIdle();
         if (isQuiet)
             return;
         if (_user is not null)
-            _user.Reuse!.Drop();
+            _user.Reuse!.ClosePrivate();
         else
             Close();
     }
 
     /// <summary>
-    /// Ends the connection, used or idle: with RST unless the server has ended its side, as a port of ours would be in TIME_WAIT for a
-    /// minute otherwise.
+    /// Closes an active or idle connection. Uses RST unless the server has closed its side, because the local port would otherwise stay in
+    /// TIME_WAIT for a minute.
     /// </summary>
-    public void Close() => End(abort: !HungUp && !(IsStream && _own!.HasEnded));
+    public void Close() => End(abort: !HungUp && !(IsStream && _ownStream!.HasEnded));
 
-    /// <summary>Ends the connection of a session that is over.</summary>
+    /// <summary>Closes the connection of a session that has ended.</summary>
     public void End(bool abort)
     {
-        // One that is used may have got no socket.
+        // A connection in use may have no socket, if creating one failed.
         if (_user is null && Fd < 0)
             return;
-        if (_user is null && (_streams is null || IsResting))
+        if (_user is null && (_http2 is null || IsIdleHttp2))
             _server!.Idle.Remove(this);
-        IsResting = false;
-        if (_streams is { } streams)
+        IsIdleHttp2 = false;
+        if (_http2 is { } streams)
         {
-            _streams = null;
-            _server!.Streams.Remove(streams);
+            _http2 = null;
+            _server!.Http2Connections.Remove(streams);
             streams.End();
             Loop.Streams.Return(streams);
         }

@@ -3,34 +3,36 @@ using System.Runtime.CompilerServices;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// What all loops know of one server: the places that are taken, and how it has done of late. One atomic step at each end of a session keeps
-/// maxconn exact for the node.
+/// The state of one server that all loops share: its slots in use and its recent failures. One atomic operation at each end of a session
+/// keeps maxconn exact for the node.
 /// </summary>
-/// <param name="isBackendUsed">Set with the first place that is taken at any server of the backend.</param>
+/// <param name="isBackendUsed">Set when the first slot on any server of the backend is acquired.</param>
 internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 {
     private long _invalidResponses;
-    /// <summary>What <see cref="TryEnter"/> takes for no limit.</summary>
+    /// <summary>The value that means no limit for <see cref="TryAcquire"/>.</summary>
     public const int NoLimit = int.MaxValue;
 
     private long _open;
-    private long _most;
+    private long _peak;
     private bool _wasUsed;
 
-    /// <summary>Who waits for this server and no other.</summary>
-    public WaitBoard Waiting { get; } = new(loops);
+    /// <summary>The state of this server's own queue.</summary>
+    public SharedQueueState Waiting { get; } = new(loops);
 
-    /// <summary>The server as each loop uses it; null: that loop has not heard of it yet. Written by that loop's thread.</summary>
+    /// <summary>
+    /// The server's object on each loop; null if that loop does not know it yet. Each entry is written by its loop's thread.
+    /// </summary>
     public LoopServer?[] Locals { get; } = new LoopServer?[loops];
 
-    /// <summary>Connections that it refused or reset, or left unanswered.</summary>
-    public InARow Errors { get; } = new();
+    /// <summary>Connections that were refused, reset or timed out.</summary>
+    public ConsecutiveFailures ConnectionErrors { get; } = new();
 
-    /// <summary>Requests without a good answer.</summary>
-    public InARow BadAnswers { get; } = new();
+    /// <summary>Requests without a good response.</summary>
+    public ConsecutiveFailures BadResponses { get; } = new();
 
-    /// <summary>Why the last handshake with it broke; null: none did. For the log.</summary>
-    public string? HandshakeFault { get; set; }
+    /// <summary>The reason for the last failed TLS handshake, for the log; null if there was none.</summary>
+    public string? HandshakeError { get; set; }
 
     /// <summary>What was wrong with the last response that violated HTTP; null if there was none.</summary>
     public string? ResponseFault { get; private set; }
@@ -45,42 +47,44 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 
     public long Open => Volatile.Read(ref _open);
 
-    /// <summary>Most that were open at once.</summary>
-    public long Most => Volatile.Read(ref _most);
+    /// <summary>The peak number of slots in use.</summary>
+    public long Peak => Volatile.Read(ref _peak);
 
-    /// <summary>Whether a place was ever taken. Until then no counter of the server has moved.</summary>
+    /// <summary>True once a slot has been acquired. Until then, all of the server's counters are 0.</summary>
     public bool WasUsed => Volatile.Read(ref _wasUsed);
 
-    /// <summary>From now on; any thread.</summary>
-    public void ForgetMost()
+    /// <summary>Resets the peaks to the current values. Callable from any thread.</summary>
+    public void ResetPeaks()
     {
-        Volatile.Write(ref _most, Open);
-        Waiting.ForgetMost();
+        Volatile.Write(ref _peak, Open);
+        Waiting.ResetPeak();
     }
 
-    /// <summary>Takes a place. One that is refused was never counted: who gives a place back must not find it taken for a moment by somebody who
-    /// then waits, or both would leave it to each other.</summary>
-    public bool TryEnter(int most)
+    /// <summary>
+    /// Acquires a slot. A failed attempt never changes the count, even briefly. Otherwise a releasing loop could see the slot as taken by a
+    /// session that then waits, and neither would use it.
+    /// </summary>
+    public bool TryAcquire(int max)
     {
-        var open = most == NoLimit ? Interlocked.Increment(ref _open) : Enter(most);
-        // Two loops may overwrite each other's maximum; it is for operators, and off by one at most.
-        if (open > _most)
+        var open = max == NoLimit ? Interlocked.Increment(ref _open) : IncrementBelow(max);
+        // Two loops may overwrite each other's peak. It is only informational, and off by at most one.
+        if (open > _peak)
         {
             Volatile.Write(ref _wasUsed, true);
             Volatile.Write(ref isBackendUsed.Value, true);
-            Volatile.Write(ref _most, open);
+            Volatile.Write(ref _peak, open);
         }
 
         return open > 0;
     }
 
-    public void Leave() => Interlocked.Decrement(ref _open);
+    public void Release() => Interlocked.Decrement(ref _open);
 
-    // 0: there is no place.
-    private long Enter(int most)
+    // Returns the new count, or 0 if there is no free slot.
+    private long IncrementBelow(int max)
     {
         var open = Volatile.Read(ref _open);
-        while (open < most)
+        while (open < max)
         {
             var seen = Interlocked.CompareExchange(ref _open, open + 1, open);
             if (seen == open)

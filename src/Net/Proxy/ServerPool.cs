@@ -4,24 +4,24 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>A backend's settings, and those of its servers that may take connections now. Immutable; the loops swap the reference.</summary>
-public sealed record ServerPool : BackendUse
+/// <summary>A backend's settings and its currently usable servers. Immutable; the loops swap the reference.</summary>
+public sealed record ServerPool : BackendPolicy
 {
-    /// <summary>With the settings of a backend, whatever they are.</summary>
-    public ServerPool(BackendUse backend, ImmutableArray<PoolServer> servers)
+    /// <summary>Creates a pool with the settings of a backend.</summary>
+    public ServerPool(BackendPolicy backend, ImmutableArray<PoolServer> servers)
         : base(backend) => Servers = servers;
 
-    /// <summary>With the usual settings.</summary>
+    /// <summary>Creates a pool with default settings.</summary>
     public ServerPool(string name, BalanceAlgorithm balance, ImmutableArray<PoolServer> servers)
         : base(name, balance) => Servers = servers;
 
     /// <summary>In configuration order. Empty: new connections are refused (reset).</summary>
     public ImmutableArray<PoolServer> Servers { get; init; }
 
-    /// <summary>Servers that take no new sessions, only those that are bound to them by persistence: draining, or of weight 0.</summary>
+    /// <summary>Servers that accept only sessions bound to them by persistence, because they are draining or have weight 0.</summary>
     public ImmutableArray<PoolServer> BoundOnly { get; init; } = [];
 
-    /// <summary>By the servers in the lists, not by the identity of the lists.</summary>
+    /// <summary>Compares the server lists by content.</summary>
     public bool Equals(ServerPool? other) =>
         base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly);
 
@@ -34,17 +34,17 @@ public sealed record ServerPool : BackendUse
 /// </summary>
 public sealed record PoolServer : ServerSettings
 {
-    /// <param name="address">Of the host, as it is now.</param>
+    /// <param name="address">The host's current address.</param>
     public PoolServer(ServerSettings settings, IPAddress address)
         : base(settings) => Endpoint = new IPEndPoint(address, settings.Port);
 
-    /// <summary>With the usual settings.</summary>
+    /// <summary>Creates a server with default settings.</summary>
     /// <param name="weight">1-256; 0 only in <see cref="ServerPool.BoundOnly"/>.</param>
     public PoolServer(string name, IPEndPoint endpoint, int weight)
         : base(name, endpoint.Address.ToString(), endpoint.Port, weight, Backup: false) => Endpoint = endpoint;
 
     public IPEndPoint Endpoint { get; }
 
-    /// <summary>It takes new sessions only while the others are full or gone.</summary>
+    /// <summary>True if the server gets new sessions only while the others are full or unavailable.</summary>
     public bool Overflow { get; init; }
 }

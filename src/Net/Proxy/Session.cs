@@ -4,23 +4,21 @@ using HaActors.Net.Proxy.Http.Rules;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>
-/// A client's connection in either mode, as its loop sees it. Times are the loop's, in milliseconds. The object serves one client after another.
-/// </summary>
-internal abstract class Session : WheelTimer, IYielding
+/// <summary>A client connection in either mode. Times are loop time in milliseconds. Reused for successive clients.</summary>
+internal abstract class Session : WheelTimer, IResumable
 {
-    /// <summary>Who has connected, and whom servers are told.</summary>
-    public ClientIntroduction Introduction;
+    /// <summary>The client's addresses, which are also reported to servers.</summary>
+    public ClientEndpoints Endpoints;
 
     private OpenConnections? _tracked;
-    private ClientLimits? _limits;      // that count it while it is open
+    private ClientLimits? _limits;      // the limits that count this session while it is open
     private uint _entered;
     private bool _yielded;
 
     protected Session(Connection client) => Client = client;
 
-    /// <summary>Among the <see cref="Newcomers"/> of its frontend.</summary>
-    internal LinkedListNode<Session> NewcomerPlace => field ??= new LinkedListNode<Session>(this);
+    /// <summary>The node for the frontend's <see cref="PendingConnections"/>.</summary>
+    internal LinkedListNode<Session> PendingNode => field ??= new LinkedListNode<Session>(this);
 
     public long Id { get; private set; }
 
@@ -28,7 +26,7 @@ internal abstract class Session : WheelTimer, IYielding
 
     public Connection Client { get; }
 
-    /// <summary>What it has to do with a backend now, or had last.</summary>
+    /// <summary>The current or most recent exchange with a backend.</summary>
     public abstract Exchange Exchange { get; }
 
     protected EventLoop Loop => Client.Loop;
@@ -39,44 +37,43 @@ internal abstract class Session : WheelTimer, IYielding
 
     public long BytesOut { get; private set; }
 
-    /// <summary>Something happened on the client's connection.</summary>
-    public abstract void OnClient(EpollEvents events);
+    /// <summary>Handles an event on the client connection.</summary>
+    public abstract void OnClientEvent(EpollEvents events);
 
-    /// <summary>Has it go on after the others had their turn.</summary>
-    public void RunAgain()
+    /// <summary>Schedules the session to continue after the others have had their turn.</summary>
+    public void ScheduleResume()
     {
         if (_yielded)
             return;
         _yielded = true;
-        Loop.RunAgain(this);
+        Loop.ScheduleResume(this);
     }
 
-    /// <summary>The others had their turn.</summary>
     public void Resume()
     {
         _yielded = false;
         if (CurrentPhase is not null)
-            Move();
+            Process();
     }
 
     /// <summary>Ends the session, if there is one, with RST to both sides.</summary>
     /// <param name="outcome"><see cref="SessionOutcome.Killed"/> or <see cref="SessionOutcome.ServerDown"/>.</param>
     public abstract void Kill(SessionOutcome outcome);
 
-    /// <summary>What it is doing; null: nothing, the object is free.</summary>
+    /// <summary>The current phase; null if the object is not in use.</summary>
     public abstract SessionPhase? CurrentPhase { get; }
 
-    /// <summary>Whether an operator means it.</summary>
+    /// <summary>True if the session is active and matches the filter.</summary>
     public bool Matches(SessionFilter filter) =>
         CurrentPhase is not null
         && (filter.Id is null || filter.Id == Id)
         && (filter.Frontend is null || filter.Frontend == Frontend.Name)
         && (filter.Backend is not null ? Uses(filter.Backend, filter.Server) : filter.Server is null || Exchange.Server?.Name == filter.Server);
 
-    /// <summary>For a list.</summary>
+    /// <summary>Describes the session for a listing.</summary>
     public SessionInfo Describe(long now) => new(
         Id,
-        Introduction.Source.ToEndPoint(),
+        Endpoints.Source.ToEndPoint(),
         Frontend.Name,
         Exchange.Backend?.Name ?? "",
         Exchange.Server?.Name ?? "",
@@ -85,26 +82,28 @@ internal abstract class Session : WheelTimer, IYielding
         BytesIn,
         BytesOut);
 
-    /// <summary>Does what can be done now.</summary>
-    public abstract void Move();
+    /// <summary>Makes as much progress as possible.</summary>
+    public abstract void Process();
 
-    /// <summary>Counts it for its client until it ends; only the first table that asks for it does.</summary>
+    /// <summary>
+    /// Counts the session as an open connection of its client until it ends. Only the first table that tracks it applies.
+    /// </summary>
     public void Track(OpenConnections open)
     {
-        if (_tracked is null && open.Enter(Introduction.Source.AddressBytes))
+        if (_tracked is null && open.TryIncrement(Endpoints.Source.AddressBytes))
             _tracked = open;
     }
 
-    /// <summary>What limits had to say of it when it came.</summary>
-    public LimitVerdict Verdict { get; private set; }
+    /// <summary>The result of checking the connection against the client limits.</summary>
+    public LimitDecision LimitDecision { get; private set; }
 
-    /// <summary>Asks the frontend's limits and rules for connections; false: the client is turned away.</summary>
-    /// <param name="name">TLS server name; empty: none is known.</param>
-    protected bool IsLetIn(ReadOnlySpan<byte> name)
+    /// <summary>Applies the frontend's limits and connection rules. Returns false if the client is rejected.</summary>
+    /// <param name="name">The TLS server name; empty if unknown.</param>
+    protected bool TryAdmit(ReadOnlySpan<byte> name)
     {
         _limits = Frontend.Limits;
-        Verdict = _limits.Enter(this, out _entered);
-        if (Verdict.Stops && !(Verdict.IsAnswer && Frontend.Http is not null))
+        LimitDecision = _limits.OnConnection(this, out _entered);
+        if (LimitDecision.Blocks && !(LimitDecision.NeedsResponse && Frontend.Http is not null))
         {
             Frontend.Counters.Add(FrontendCounter.Denied, 1);
             return false;
@@ -113,26 +112,26 @@ internal abstract class Session : WheelTimer, IYielding
         var backend = Exchange.Backend;
         if (Frontend.Rules is not { } rules)
             return true;
-        var isLetIn = rules.LetIn(this, name, ref backend);
+        var isAdmitted = rules.TryAdmit(this, name, ref backend);
         Exchange.Backend = backend;
-        if (!isLetIn)
+        if (!isAdmitted)
             Frontend.Counters.Add(FrontendCounter.Denied, 1);
-        return isLetIn;
+        return isAdmitted;
     }
 
-    /// <summary>The session is over: gives its places back.</summary>
+    /// <summary>Releases the frontend slot and the per-client counts of an ended session.</summary>
     protected void LeaveFrontend(SessionOutcome outcome)
     {
-        Frontend.Newcomers.Remove(this);
-        _tracked?.Leave(Introduction.Source.AddressBytes);
+        Frontend.Pending.Remove(this);
+        _tracked?.Decrement(Endpoints.Source.AddressBytes);
         _tracked = null;
-        _limits?.Leave(Introduction.Source, _entered);
-        (_limits, Verdict) = (null, default);
-        Frontend.End(outcome);
+        _limits?.OnConnectionClosed(Endpoints.Source, _entered);
+        (_limits, LimitDecision) = (null, default);
+        Frontend.OnSessionEnded(outcome);
     }
 
     /// <summary>Counts bytes from and to the client.</summary>
-    public void Count(long bytesIn, long bytesOut)
+    public void CountBytes(long bytesIn, long bytesOut)
     {
         BytesIn += bytesIn;
         BytesOut += bytesOut;
@@ -141,55 +140,55 @@ internal abstract class Session : WheelTimer, IYielding
         if (bytesOut > 0)
         {
             Frontend.Counters.Add(FrontendCounter.BytesOut, bytesOut);
-            Frontend.Limits.Send(Introduction.Source, Loop.Now, bytesOut);
+            Frontend.Limits.OnBytesSent(Endpoints.Source, Loop.Now, bytesOut);
         }
     }
 
     /// <summary>Takes over an accepted socket.</summary>
     protected void Begin(LoopFrontend frontend, int client, in SocketName source)
     {
-        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.NextSession(), frontend, Loop.Now, 0, 0);
-        Introduction.Begin(source, frontend.Settings.AcceptProxy);
+        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.NextSessionId(), frontend, Loop.Now, 0, 0);
+        Endpoints.Begin(source, frontend.Settings.AcceptProxy);
         Client.Attach(client, connected: true);
         Exchange.Reset();
     }
 
-    /// <summary>Takes over one request of a client whose connection another session has.</summary>
-    protected void Begin(Session carrier)
+    /// <summary>Starts a session for one request on a connection that another session owns.</summary>
+    protected void Begin(Session parent)
     {
-        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.NextSession(), carrier.Frontend, Loop.Now, 0, 0);
-        (Introduction, Verdict) = (carrier.Introduction, carrier.Verdict);
-        Frontend.Newcomers.Remove(carrier);
+        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.NextSessionId(), parent.Frontend, Loop.Now, 0, 0);
+        (Endpoints, LimitDecision) = (parent.Endpoints, parent.LimitDecision);
+        Frontend.Pending.Remove(parent);
         Exchange.Reset();
     }
 
-    /// <summary>Takes the PROXY header that stands before everything else, TLS included.</summary>
-    /// <param name="fault">How the session ends if it is <see cref="PrefaceState.Invalid"/>.</param>
-    protected unsafe PrefaceState TakeHeader(out SessionOutcome fault)
+    /// <summary>Reads the PROXY header, which precedes all other data, including TLS.</summary>
+    /// <param name="fault">The session's outcome if the result is <see cref="PrefaceState.Invalid"/>.</param>
+    protected unsafe PrefaceState ReadProxyHeader(out SessionOutcome fault)
     {
         var memory = Loop.Memory;
-        var got = Sockets.Peek(Client.Fd, memory.Input, memory.BufferSize);
-        fault = got > 0 ? SessionOutcome.BadHeader : SessionOutcome.ClientReset;
-        if (got <= 0)
-            return got < 0 && Connection.WouldBlock() ? PrefaceState.Incomplete : PrefaceState.Invalid;
-        var state = Introduction.Take(Client.Fd, memory.Input, got);
-        // One that has ended is judged by what is there.
+        var received = Sockets.Peek(Client.Fd, memory.Input, memory.BufferSize);
+        fault = received > 0 ? SessionOutcome.BadHeader : SessionOutcome.ClientReset;
+        if (received <= 0)
+            return received < 0 && Connection.WouldBlock() ? PrefaceState.Incomplete : PrefaceState.Invalid;
+        var state = Endpoints.ReadProxyHeader(Client.Fd, memory.Input, received);
+        // An incomplete header is invalid once the client has closed.
         return state == PrefaceState.Incomplete && Client.HungUp ? PrefaceState.Invalid : state;
     }
 
     /// <summary>
-    /// Whether the session belongs to a server, or with null to any server of the backend. Without a server it belongs to the backend that it
-    /// waits for, or would come to.
+    /// True if the session belongs to the server or, if that is null, to any server of the backend. A session without a server belongs to
+    /// the backend that it is queued for or would use.
     /// </summary>
     private bool Uses(string backend, string? server) =>
-        Exchange.HasPlace
+        Exchange.HasSlot
             ? Exchange.Backend!.Name == backend && (server is null || Exchange.Server!.Name == server)
             : server is null && (Exchange.State == ExchangeState.Queued ? Exchange.Backend! : Frontend.Backend).Name == backend;
 }
 
-/// <summary>Which sessions are meant. What is null does not matter.</summary>
-/// <param name="Id">As <see cref="SessionInfo.Id"/>.</param>
-/// <param name="Server">Of <paramref name="Backend"/>, or of that name in any backend.</param>
+/// <summary>Selects sessions. A null field matches any value.</summary>
+/// <param name="Id">See <see cref="SessionInfo.Id"/>.</param>
+/// <param name="Server">A server of <paramref name="Backend"/>, or of any backend if that is null.</param>
 public sealed record SessionFilter(long? Id = null, string? Frontend = null, string? Backend = null, string? Server = null);
 
 /// <summary>One open session.</summary>

@@ -1,60 +1,60 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Sessions of a frontend over all loops. One atomic step per session keeps maxconn exact for the node; a share per loop would refuse
-/// connections while another loop has room, because the kernel spreads them by hash.
+/// Counts a frontend's sessions across all loops. One atomic operation per session keeps maxconn exact for the node. A per-loop share would
+/// refuse connections while another loop had capacity, because the kernel distributes them by hash.
 /// </summary>
-/// <param name="all">Of all frontends; null: this is it.</param>
+/// <param name="all">The node-wide limit; null if this is the node-wide limit.</param>
 internal sealed class SessionLimit(SessionLimit? all = null)
 {
     private long _open;
-    private long _most;
-    private long _newcomers;
+    private long _peak;
+    private long _pending;
 
     public long Open => Volatile.Read(ref _open);
 
-    /// <summary>The same of all frontends.</summary>
+    /// <summary>The open sessions of all frontends.</summary>
     public long OpenOfAll => all?.Open ?? Open;
 
-    /// <summary>Most that may be open at once. Of all frontends: for how many the process has descriptors.</summary>
-    public int Places { get; set; } = int.MaxValue;
+    /// <summary>The maximum number of open sessions. For the node-wide limit, it follows from the available descriptors.</summary>
+    public int MaxSessions { get; set; } = int.MaxValue;
 
-    /// <summary>All frontends together leave no place, whatever this one may have.</summary>
-    public bool IsNodeFull => all is not null && all.Open >= all.Places;
+    /// <summary>True if the node-wide limit is reached, regardless of this frontend's limit.</summary>
+    public bool IsNodeFull => all is not null && all.Open >= all.MaxSessions;
 
-    /// <summary>All frontends together have taken half of the places.</summary>
-    public bool IsNodeHalfFull => all is not null && all.Open >= all.Places / 2;
+    /// <summary>True if at least half of the node's slots are in use.</summary>
+    public bool IsNodeHalfFull => all is not null && all.Open >= all.MaxSessions / 2;
 
-    /// <summary>Most that were open at once.</summary>
-    public long Most => Volatile.Read(ref _most);
+    /// <summary>The peak number of open sessions.</summary>
+    public long Peak => Volatile.Read(ref _peak);
 
-    /// <summary>From now on; any thread.</summary>
-    public void ForgetMost() => Volatile.Write(ref _most, Open);
+    /// <summary>Resets the peak to the current value. Callable from any thread.</summary>
+    public void ResetPeak() => Volatile.Write(ref _peak, Open);
 
-    /// <summary>Whether <see cref="Newcomers"/> take more than half of the places, of this frontend or of all.</summary>
-    /// <param name="most">Places of this frontend.</param>
-    public bool HasManyNewcomers(int most) => Volatile.Read(ref _newcomers) * 2 > most || all?.HasManyNewcomers(all.Places) == true;
+    /// <summary>True if <see cref="PendingConnections"/> hold more than half of the frontend's or the node's slots.</summary>
+    /// <param name="max">The frontend's session limit.</param>
+    public bool HasManyPending(int max) => Volatile.Read(ref _pending) * 2 > max || all?.HasManyPending(all.MaxSessions) == true;
 
-    public void EnterNewcomer()
+    public void AddPending()
     {
-        Interlocked.Increment(ref _newcomers);
-        all?.EnterNewcomer();
+        Interlocked.Increment(ref _pending);
+        all?.AddPending();
     }
 
-    public void LeaveNewcomer()
+    public void RemovePending()
     {
-        Interlocked.Decrement(ref _newcomers);
-        all?.LeaveNewcomer();
+        Interlocked.Decrement(ref _pending);
+        all?.RemovePending();
     }
 
-    public bool TryEnter(int most)
+    public bool TryAcquire(int max)
     {
         var open = Interlocked.Increment(ref _open);
-        if (open <= most && (all is null || all.TryEnter(all.Places)))
+        if (open <= max && (all is null || all.TryAcquire(all.MaxSessions)))
         {
-            // Two loops may overwrite each other's maximum; it is for operators, and off by one at most.
-            if (open > _most)
-                Volatile.Write(ref _most, open);
+            // Two loops may overwrite each other's peak. It is only informational, and off by at most one.
+            if (open > _peak)
+                Volatile.Write(ref _peak, open);
             return true;
         }
 
@@ -62,9 +62,9 @@ internal sealed class SessionLimit(SessionLimit? all = null)
         return false;
     }
 
-    public void Leave()
+    public void Release()
     {
         Interlocked.Decrement(ref _open);
-        all?.Leave();
+        all?.Release();
     }
 }

@@ -1,18 +1,18 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>How a session ended: who ended it, and in which phase. Every accepted connection ends in exactly one of these.</summary>
+/// <summary>Why a session ended. Every accepted connection ends with exactly one outcome.</summary>
 public enum SessionOutcome : byte
 {
-    /// <summary>Both sides finished; the client was first to say so.</summary>
+    /// <summary>Both sides closed normally, the client first.</summary>
     ClientClosed,
 
-    /// <summary>Both sides finished; the server was first to say so.</summary>
+    /// <summary>Both sides closed normally, the server first.</summary>
     ServerClosed,
 
-    /// <summary>The client's side of the relay broke (RST, unreachable).</summary>
+    /// <summary>The client connection failed (RST, unreachable).</summary>
     ClientReset,
 
-    /// <summary>The server's side of the relay broke (RST, unreachable).</summary>
+    /// <summary>The server connection failed (RST, unreachable).</summary>
     ServerReset,
 
     /// <summary>The client was silent for longer than its timeout.</summary>
@@ -24,7 +24,7 @@ public enum SessionOutcome : byte
     /// <summary>No server accepted a connection: each that was tried refused or was not reachable.</summary>
     ConnectFailed,
 
-    /// <summary>As <see cref="ConnectFailed"/>, and the last attempt ran into the limit.</summary>
+    /// <summary>Like <see cref="ConnectFailed"/>, but the last attempt timed out.</summary>
     ConnectTimeout,
 
     /// <summary>The pool of the backend was empty.</summary>
@@ -36,52 +36,52 @@ public enum SessionOutcome : byte
     /// <summary>An operator or a shutdown ended it.</summary>
     Killed,
 
-    /// <summary>No server had a place for it in time.</summary>
+    /// <summary>No server slot became free before the queue timeout.</summary>
     QueueTimeout,
 
-    /// <summary>Its server was found to be down, and is configured to lose its sessions then.</summary>
+    /// <summary>The server was marked down and is configured to close its sessions in that case.</summary>
     ServerDown,
 
-    /// <summary>Mode http: the request broke the rules of HTTP, was larger than is looked at, or was denied by a rule; the client was told so.</summary>
+    /// <summary>Mode http: the request was invalid, too large or denied by a rule. The client got an error response.</summary>
     BadRequest,
 
     /// <summary>Mode http: the head of a request did not come in time.</summary>
     RequestTimeout,
 
-    /// <summary>Mode http: the server's answer broke the rules of HTTP.</summary>
+    /// <summary>Mode http: the server's response was invalid.</summary>
     BadAnswer,
 
-    /// <summary>The client could not agree with us on TLS, or was no speaker of TLS at all.</summary>
+    /// <summary>The client's TLS handshake failed, or the client did not use TLS.</summary>
     HandshakeFailed,
 
     /// <summary>The client did not begin with the PROXY header that the frontend demands.</summary>
     BadHeader,
 
-    /// <summary>As <see cref="ConnectFailed"/>, and the last server accepted the connection but could not agree with us on TLS.</summary>
+    /// <summary>Like <see cref="ConnectFailed"/>, but the last server accepted the connection and then failed the TLS handshake.</summary>
     ServerHandshakeFailed,
 
-    /// <summary>The client had not said yet what it wants, and gave way to others: <see cref="Newcomers"/>.</summary>
+    /// <summary>The connection was evicted for a new client before it completed its initial message. See <see cref="PendingConnections"/>.</summary>
     GaveWay,
 }
 
-/// <summary>How far a session had come when it ended.</summary>
+/// <summary>The phase of a session, also logged when it ends.</summary>
 public enum SessionPhase
 {
-    /// <summary>The client still had to say what it wants.</summary>
+    /// <summary>Waiting for the client's initial data or request.</summary>
     Request,
 
-    /// <summary>Waiting for a place at a server.</summary>
+    /// <summary>Waiting for a server slot.</summary>
     Queue,
 
     /// <summary>Connecting to a server.</summary>
     Connect,
 
-    /// <summary>Waiting for the head of the server's answer; mode http.</summary>
+    /// <summary>Mode http: waiting for the response head.</summary>
     Answer,
 
-    /// <summary>Passing on bytes.</summary>
+    /// <summary>Forwarding data.</summary>
     Data,
 
-    /// <summary>The server has said everything; the client still takes it.</summary>
+    /// <summary>The server has finished sending, and the client is still receiving.</summary>
     Last,
 }

@@ -1,10 +1,10 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>Something with a socket that a loop addresses by the number in its event tokens.</summary>
-/// <typeparam name="T">What it holds.</typeparam>
+/// <summary>A pool of socket-owning objects that a loop addresses by the index in its epoll tokens.</summary>
+/// <typeparam name="T">The pooled type.</typeparam>
 /// <remarks>
-/// An object serves one connection after another; an ended one is given out again only after the events that were fetched together with its
-/// last one. Used by one thread.
+/// A returned object is reused only after the current batch of events has been dispatched, so it cannot receive a stale event. Used by one
+/// thread.
 /// </remarks>
 internal sealed class SocketTable<T>(Func<int, T> create) where T : class
 {
@@ -14,7 +14,7 @@ internal sealed class SocketTable<T>(Func<int, T> create) where T : class
 
     public T this[int index] => _all[index];
 
-    /// <summary>In use or not.</summary>
+    /// <summary>All objects, whether in use or not.</summary>
     public IReadOnlyList<T> All => _all;
 
     public T Rent()
@@ -28,7 +28,7 @@ internal sealed class SocketTable<T>(Func<int, T> create) where T : class
 
     public void Return(T each) => _ended.Add(each);
 
-    /// <summary>Makes ended ones available. Called when no fetched event is left.</summary>
+    /// <summary>Makes returned objects available again. Called after all fetched events have been dispatched.</summary>
     public void Recycle()
     {
         if (_ended.Count == 0)

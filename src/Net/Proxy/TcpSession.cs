@@ -5,21 +5,17 @@ using HaActors.Net.Proxy.Tls;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// One session of mode tcp: learns from the client's first bytes what it has to, gets a server, and passes bytes on in a <see cref="Tunnel"/>.
+/// A session in mode tcp. It inspects the client's first bytes if necessary, acquires a server, and forwards data through a
+/// <see cref="Tunnel"/>.
 /// </summary>
 /// <remarks>
-/// phase      | event           | next
-/// Free       | Start           | Inspecting if there is something to learn; else as at its end
-/// Inspecting | enough bytes    | Greeting with TLS, else Asking; Free if they are bad
-/// Inspecting | timer           | the same if only a TLS server name is missing; else Free
-/// Greeting   | TLS handshake   | Asking; no server is troubled before the client has shown that it can speak TLS
-/// Inspecting | over a limit    | Held if the client is to wait; else Free
-/// Held       | timer           | Free
-/// Pausing    | timer           | Asking; Free if the client speaks before its server
-/// Asking     | a server        | Passing; the client's payload is read only then
-/// Asking     | no server       | Free
-/// Passing    | end             | Free
-/// any        | client broke, timer | Free
+/// Transitions: <list type="bullet"> <item>Free, on Start: Inspecting, which is skipped if there is nothing to inspect.</item>
+/// <item>Inspecting, with enough data: Greeting (the TLS handshake) with TLS, otherwise Asking (acquiring a server); Free if the data is
+/// invalid.</item> <item>Inspecting, on timeout: the same if only the TLS server name is missing, otherwise Free.</item> <item>Inspecting,
+/// over a limit: Held for a tarpit, otherwise Free. Held, on the timer: Free.</item> <item>Pausing (the greeting delay), on the timer:
+/// Asking; Free if the client sends before the server.</item> <item>Greeting, after the handshake: Asking. No server is contacted before
+/// the client has completed TLS.</item> <item>Asking: Passing once connected, and only then is the client's payload read; Free if no server
+/// is available.</item> <item>Passing, at the end: Free.</item> <item>Any phase, on client failure or timeout: Free.</item> </list>
 /// </remarks>
 internal sealed class TcpSession : Session, IExchangeOwner
 {
@@ -41,9 +37,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
     // The policy of the name that chose the backend. It differs from the handshake's if the ClientHello was too late or too large to
     // inspect.
     private ClientAuthPolicy? _routedPolicy;
-    private long _deadline;     // of the phase, unless it is Passing
+    private long _deadline;     // the deadline of every phase except Passing
 
-    /// <param name="index">Place in <see cref="EventLoop.TcpSessions"/>.</param>
+    /// <param name="index">The index in <see cref="EventLoop.TcpSessions"/>.</param>
     public TcpSession(EventLoop loop, int index)
         : base(new Connection(loop, EventLoop.Token(TokenKind.TcpClient, index)))
     {
@@ -66,15 +62,15 @@ internal sealed class TcpSession : Session, IExchangeOwner
     {
         Begin(frontend, client, source);
         _phase = Phase.Inspecting;
-        if (!frontend.Settings.AcceptProxy && !frontend.AsksName)
+        if (!frontend.Settings.AcceptProxy && !frontend.NeedsServerName)
         {
-            LetIn(default);
+            Admit(default);
             return;
         }
 
-        frontend.Newcomers.Add(this);
+        frontend.Pending.Add(this);
         SetTimer(frontend.InspectTimeout);
-        if (Client.Watch())
+        if (Client.TryRegister())
             Inspect();
         else
             End(SessionOutcome.NoResources);
@@ -86,15 +82,15 @@ internal sealed class TcpSession : Session, IExchangeOwner
             End(outcome);
     }
 
-    public override void OnClient(EpollEvents events)
+    public override void OnClientEvent(EpollEvents events)
     {
         if (_phase == Phase.Free)
             return;
-        Client.Note(events);
-        if (_phase is Phase.Asking or Phase.Held && ((events & (EpollEvents.Error | EpollEvents.HangUp)) != 0 || _exchange.IsGivenUp))
+        Client.OnEvents(events);
+        if (_phase is Phase.Asking or Phase.Held && ((events & (EpollEvents.Error | EpollEvents.HangUp)) != 0 || _exchange.IsAbandoned))
             End(SessionOutcome.ClientReset);
         else if (_phase != Phase.Asking)
-            Move();
+            Process();
     }
 
     public override void Expire()
@@ -104,21 +100,21 @@ internal sealed class TcpSession : Session, IExchangeOwner
         var deadline = _phase == Phase.Passing ? _tunnel.Deadline : _deadline;
         if (Loop.Now < deadline)
             Loop.Wheel.Set(this, deadline);
-        else if (_phase == Phase.Inspecting && Introduction.IsOver)
-            LetIn(default);
+        else if (_phase == Phase.Inspecting && Endpoints.IsResolved)
+            Admit(default);
         else if (_phase == Phase.Held)
             End(SessionOutcome.BadRequest);
         else if (_phase == Phase.Pausing)
-            Greet();
+            StartTlsOrConnect();
         else if (_phase != Phase.Passing)
             End(SessionOutcome.ClientTimeout);
-        else if (_tunnel.Expire() is { } outcome)
+        else if (_tunnel.OnTimeout() is { } outcome)
             End(outcome);
         else
             Loop.Wheel.Set(this, _tunnel.Deadline);
     }
 
-    public override void Move()
+    public override void Process()
     {
         switch (_phase)
         {
@@ -126,7 +122,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
                 Inspect();
                 break;
             case Phase.Pausing:
-                HearNothing();
+                RejectEarlyData();
                 break;
             case Phase.Greeting:
                 Handshake();
@@ -134,21 +130,21 @@ internal sealed class TcpSession : Session, IExchangeOwner
             case Phase.Asking when _exchange.Failure is { } failure:
                 End(failure);
                 break;
-            case Phase.Asking when _exchange.State == ExchangeState.Queued && !Client.IsWatched:
-                // Else nobody would hear that the client has gone.
-                if (!Client.Watch())
+            case Phase.Asking when _exchange.State == ExchangeState.Queued && !Client.IsRegistered:
+                // Otherwise a client that disconnects while queued would go unnoticed.
+                if (!Client.TryRegister())
                     End(SessionOutcome.NoResources);
                 break;
-            case Phase.Passing when _tunnel.Move() is { } outcome:
+            case Phase.Passing when _tunnel.Process() is { } outcome:
                 End(outcome);
                 break;
         }
     }
 
-    /// <summary>Looks at the client's first bytes, which stay to be received unless they are a PROXY header.</summary>
+    /// <summary>Peeks at the client's first bytes. Only a PROXY header is consumed.</summary>
     private unsafe void Inspect()
     {
-        if (!Introduction.IsOver && TakeHeader(out var fault) is var state and not PrefaceState.Complete)
+        if (!Endpoints.IsResolved && ReadProxyHeader(out var fault) is var state and not PrefaceState.Complete)
         {
             if (state == PrefaceState.Invalid)
                 End(fault);
@@ -156,94 +152,94 @@ internal sealed class TcpSession : Session, IExchangeOwner
         }
 
         ReadOnlySpan<byte> name = default;
-        if (Frontend.AsksName)
+        if (Frontend.NeedsServerName)
         {
-            var got = Sockets.Peek(Client.Fd, Loop.Memory.Input, Loop.Memory.BufferSize);
-            if (got < 0)
+            var received = Sockets.Peek(Client.Fd, Loop.Memory.Input, Loop.Memory.BufferSize);
+            if (received < 0)
             {
                 if (!Connection.WouldBlock())
                     End(SessionOutcome.ClientReset);
                 return;
             }
 
-            // One that has ended, or has said more than is looked at, is judged by what is there.
-            var hello = ClientHello.Read(new ReadOnlySpan<byte>(Loop.Memory.Input, got), out name);
-            if (hello == PrefaceState.Incomplete && got > 0 && got < Loop.Memory.BufferSize && !Client.HungUp)
+            // If the client has closed or the buffer is full, decide with the data received so far.
+            var hello = ClientHello.Read(new ReadOnlySpan<byte>(Loop.Memory.Input, received), out name);
+            if (hello == PrefaceState.Incomplete && received > 0 && received < Loop.Memory.BufferSize && !Client.HungUp)
                 return;
             if (hello != PrefaceState.Complete)
                 name = default;
         }
 
-        LetIn(name);
+        Admit(name);
     }
 
-    /// <summary>Who connects is known, and the name that the client asks for if it matters: the frontend's rules decide.</summary>
-    private void LetIn(ReadOnlySpan<byte> name)
+    /// <summary>Applies the frontend's limits and rules, once the client address and any required server name are known.</summary>
+    private void Admit(ReadOnlySpan<byte> name)
     {
-        if (!IsLetIn(name))
+        if (!TryAdmit(name))
         {
-            Refuse();
+            RejectOrTarpit();
             return;
         }
 
         _exchange.Backend ??= Frontend.ServerNames?.Find(name);
-        _routedPolicy = Frontend.AsksName ? Frontend.Tls?.PolicyFor(name) : null;
+        _routedPolicy = Frontend.NeedsServerName ? Frontend.Tls?.PolicyFor(name) : null;
         if (Frontend.GreetingDelay == 0)
-            Greet();
+            StartTlsOrConnect();
         else
-            Pause();
+            StartGreetingDelay();
     }
 
-    private void Pause()
+    private void StartGreetingDelay()
     {
-        var isWatched = Client.IsWatched;
+        var isWatched = Client.IsRegistered;
         _phase = Phase.Pausing;
-        Frontend.Newcomers.Remove(this);
+        Frontend.Pending.Remove(this);
         SetTimer(Frontend.GreetingDelay);
-        if (!isWatched && !Client.Watch())
+        if (!isWatched && !Client.TryRegister())
             End(SessionOutcome.NoResources);
         else if (isWatched)
-            HearNothing();
+            RejectEarlyData();
     }
 
-    /// <summary>Programs that send junk do not wait for the greeting.</summary>
-    private unsafe void HearNothing()
+    /// <summary>Rejects a client that sends during the greeting delay. Spam bots do not wait for the server's greeting.</summary>
+    private unsafe void RejectEarlyData()
     {
-        var got = Sockets.Peek(Client.Fd, Loop.Memory.Input, 1);
-        if (got < 0 && Connection.WouldBlock())
+        var received = Sockets.Peek(Client.Fd, Loop.Memory.Input, 1);
+        if (received < 0 && Connection.WouldBlock())
             return;
-        if (got > 0)
+        if (received > 0)
             Frontend.Counters.Add(FrontendCounter.Denied, 1);
-        End(got > 0 ? SessionOutcome.BadRequest : SessionOutcome.ClientReset);
+        End(received > 0 ? SessionOutcome.BadRequest : SessionOutcome.ClientReset);
     }
 
-    private void Refuse()
+    private void RejectOrTarpit()
     {
-        if (Verdict.Then is not LimitAction.Tarpit tarpit || Frontend.IsHalfFull || !(Client.IsWatched || Client.Watch()))
+        if (LimitDecision.Then is not LimitAction.Tarpit tarpit || Frontend.IsHalfFull || !(Client.IsRegistered || Client.TryRegister()))
         {
             End(SessionOutcome.BadRequest);
             return;
         }
 
         _phase = Phase.Held;
-        Frontend.Newcomers.Remove(this);
+        Frontend.Pending.Remove(this);
         SetTimer((long)tarpit.Time.TotalMilliseconds);
     }
 
-    /// <summary>All that stood before the handshake or the payload has been looked at.</summary>
-    private void Greet()
+    /// <summary>Continues after inspection, with the TLS handshake if there is one.</summary>
+    private void StartTlsOrConnect()
     {
         if (Frontend.Tls is not { } terminator)
         {
-            Ask();
+            AcquireServer();
             return;
         }
 
         _phase = Phase.Greeting;
-        Frontend.Newcomers.Add(this);
+        Frontend.Pending.Add(this);
         SetTimer(Frontend.ClientTimeout);
-        var isWatched = Client.IsWatched;
-        if (!Client.AcceptTls(terminator) || !(isWatched || Client.Watch()))
+        var isWatched = Client.IsRegistered;
+        if (!Client.AcceptTls(terminator) || !(isWatched || Client.TryRegister()))
             End(SessionOutcome.NoResources);
         else if (isWatched)
             Handshake();
@@ -257,7 +253,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
                 End(SessionOutcome.HandshakeFailed);
                 break;
             case TlsResult.Done:
-                Ask();
+                AcquireServer();
                 break;
             case TlsResult.Ended or TlsResult.Broken:
                 End(SessionOutcome.HandshakeFailed);
@@ -265,33 +261,33 @@ internal sealed class TcpSession : Session, IExchangeOwner
         }
     }
 
-    /// <summary>The backend is known: asks it for a server.</summary>
-    private void Ask()
+    /// <summary>Acquires a server from the selected backend.</summary>
+    private void AcquireServer()
     {
         _phase = Phase.Asking;
-        Frontend.Newcomers.Remove(this);
+        Frontend.Pending.Remove(this);
         Loop.Wheel.Cancel(this);
         var backend = _exchange.Backend ??= Frontend.Backend;
-        _exchange.FindBound(null, default);
-        _exchange.Ask(backend.Settings.Balance == BalanceAlgorithm.Source ? StableHash.Of(Introduction.Source) : 0);
-        Move();
+        _exchange.FindStickyServer(null, default);
+        _exchange.AcquireServer(backend.Settings.Balance == BalanceAlgorithm.Source ? StableHash.Of(Endpoints.Source) : 0);
+        Process();
     }
 
-    /// <summary>There is a server: bytes pass from now on.</summary>
-    public void Opened()
+    /// <summary>Starts forwarding once the server is connected.</summary>
+    public void OnConnected()
     {
         _phase = Phase.Passing;
         var server = _exchange.Connection!;
         Client.LastActive = Loop.Now;
         _tunnel.Begin();
-        // The request is usually here by now, so it is read before the client is watched: one event less per session.
-        Move();
+        // The request has usually arrived by now. Reading it before registering the client saves one event per session.
+        Process();
         if (_phase != Phase.Passing || _exchange.Connection is null)
             return;
-        // The client's first bytes have completed the handshake. Where there are none yet, the server may be the one to speak first; and it may
-        // hold back the second part of what it says until we have acknowledged the first (Nagle's algorithm).
-        server.AckAtOnce();
-        if (!Client.IsWatched && !Client.Watch())
+        // The client's first bytes complete the TCP handshake. Without them, the server may send first, and may hold back its second
+        // segment until the first is acknowledged (Nagle's algorithm).
+        server.QuickAck();
+        if (!Client.IsRegistered && !Client.TryRegister())
             End(SessionOutcome.NoResources);
         else
             Loop.Wheel.Set(this, _tunnel.Deadline);
@@ -313,16 +309,16 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Loop.Wheel.Cancel(this);
         if (_phase == Phase.Passing)
         {
-            // A reset behind an answer is a way to say goodbye.
+            // A reset after a response is a normal way to close.
             if (outcome == SessionOutcome.ServerReset && BytesOut == 0)
-                _exchange.Server!.Erred();
+                _exchange.Server!.RecordConnectionError();
             else if (!abort)
-                _exchange.Server!.Served();
+                _exchange.Server!.RecordSuccess();
         }
 
         _phase = Phase.Free;
         Frontend.Log(_exchange, outcome, phase);
-        _exchange.Leave();
+        _exchange.Release();
         LeaveFrontend(outcome);
         Loop.TcpSessions.Return(this);
     }

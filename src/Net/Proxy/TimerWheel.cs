@@ -2,28 +2,27 @@ using System.Numerics;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>Something that a <see cref="TimerWheel"/> calls back. It links itself into the wheel, so setting a timer allocates nothing.</summary>
+/// <summary>A timer of a <see cref="TimerWheel"/>. It is an intrusive list node, so setting it allocates nothing.</summary>
 internal abstract class WheelTimer
 {
     internal WheelTimer? NextInSlot;
     internal WheelTimer? PreviousInSlot;
 
-    /// <summary>Slot of the wheel; -1: not set.</summary>
+    /// <summary>The wheel slot; -1 if the timer is not set.</summary>
     internal int Slot = -1;
 
     /// <summary>
-    /// The deadline has come, or the horizon of the wheel if that was nearer: the owner looks at its true deadline and sets the timer again
-    /// if that is still ahead.
+    /// Called at the deadline, or at the wheel's horizon if that is earlier. The owner must check its real deadline and set the timer again
+    /// if it has not been reached.
     /// </summary>
     public abstract void Expire();
 }
 
 /// <summary>
-/// A hashed timing wheel (Varghese and Lauck, 1987) with one level: coarse, O(1) to set and cancel. A deadline beyond the horizon is set at
-/// the horizon; with timeouts that are moved by every byte, looking again every four seconds costs less than keeping the exact
-/// order. Used by one thread.
+/// A single-level hashed timing wheel (Varghese and Lauck, 1987): coarse, with O(1) set and cancel. A deadline beyond the horizon is set at
+/// the horizon. Every byte postpones a timeout, so rechecking every four seconds costs less than keeping exact order. Used by one thread.
 /// </summary>
-/// <param name="slots">Ticks of 8 ms until the horizon, a multiple of 64.</param>
+/// <param name="slots">The number of 8 ms ticks up to the horizon, a multiple of 64.</param>
 internal sealed class TimerWheel(long nowMilliseconds, int slots = 512)
 {
     private const int TickShift = 3;        // 8 ms, the step of the coarse clock (CONFIG_HZ=250: 4 ms) rounded up
@@ -65,15 +64,15 @@ internal sealed class TimerWheel(long nowMilliseconds, int slots = 512)
         timer.Slot = -1;
     }
 
-    /// <summary>Fires what is due.</summary>
+    /// <summary>Fires the timers that are due.</summary>
     public void Advance(long nowMilliseconds)
     {
         var now = nowMilliseconds >> TickShift;
         var first = Math.Max(_tick + 1, now - _slots.Length + 1);
         for (var tick = first; tick <= now; tick++)
         {
-            // A timer that is set from within goes to another slot than this tick's, because the wheel stands at this tick and not yet at
-            // now; one that is cancelled leaves the list. So the list ends.
+            // Advance one tick at a time, so a timer set by a callback goes to a different slot. Cancelled timers leave the list, so the
+            // loop terminates.
             _tick = tick;
             while (_slots[tick % _slots.Length] is { } timer)
             {

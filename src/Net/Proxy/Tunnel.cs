@@ -3,168 +3,171 @@ using HaActors.Net.Proxy.Http;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Passes bytes both ways between a client and its server, whatever they mean, until both have finished or one is broken: a session of mode tcp,
-/// or one of mode http after 101. Used by the loop's thread.
+/// Forwards raw bytes in both directions between a client and its server, until both have closed or one fails. Used in mode tcp, and in
+/// mode http after status 101, on the loop's thread.
 /// </summary>
-/// <param name="up">From the client.</param>
+/// <param name="up">The pump from the client to the server.</param>
 internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
 {
-    // How soon a client that has taken everything hears that the server broke.
-    private const long LookMilliseconds = 100;
+    // After a server failure, the interval for checking whether the client has received all data and can be reset.
+    private const long DrainPollMilliseconds = 100;
 
-    // Chromium waits as long for the answer to its goodbye.
-    private const long FarewellMilliseconds = 2000;
+    // Chromium waits this long for the reply to its WebSocket Close frame.
+    private const long CloseDelayMilliseconds = 2000;
 
-    private SessionOutcome? _first;     // one direction is over
-    private SessionOutcome? _broken;    // the server's side; the client still takes what came before
-    private long _nextLook;
-    private long _farewell;             // when the server hears that the client has ended; 0: at once
+    private SessionOutcome? _firstClosed;     // set when one direction has closed
+    private SessionOutcome? _serverFailure;    // set while the client is still receiving earlier data
+    private long _nextPoll;
+    private long _serverShutdownAt;             // when the client's close is passed to the server; 0 if it is not delayed
 
-    public SessionPhase Phase => _first == SessionOutcome.ServerClosed ? SessionPhase.Last : SessionPhase.Data;
+    public SessionPhase Phase => _firstClosed == SessionOutcome.ServerClosed ? SessionPhase.Last : SessionPhase.Data;
 
     private Session Session => exchange.Session;
 
-    /// <summary>When to call <see cref="Expire"/>, by the loop's clock.</summary>
+    /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
     public long Deadline =>
-        _broken is not null ? _nextLook
-        : _farewell > 0 ? _farewell
+        _serverFailure is not null ? _nextPoll
+        : _serverShutdownAt > 0 ? _serverShutdownAt
         : exchange.TunnelTimeout() == 0 ? Math.Min(ClientDeadline, ServerDeadline)
         : Math.Max(Session.Client.LastActive, exchange.Connection!.LastActive) + exchange.TunnelTimeout();
 
-    // A side is judged while bytes wait for it, or while it could speak and is not held up by the other side.
+    // A side's timeout runs while data is waiting to be sent to it, or while it could send and the other side is not blocking it.
     private long ClientDeadline =>
-        down.IsBlocked || (!up.IsOver && !up.IsBlocked) ? Session.Client.LastActive + Session.Frontend.ClientTimeout : long.MaxValue;
+        down.IsBlocked || (!up.IsDone && !up.IsBlocked) ? Session.Client.LastActive + Session.Frontend.ClientTimeout : long.MaxValue;
 
     private long ServerDeadline =>
-        up.IsBlocked || (!down.IsOver && !down.IsBlocked) ? exchange.Connection!.LastActive + exchange.ServerTimeout() : long.MaxValue;
+        up.IsBlocked || (!down.IsDone && !down.IsBlocked) ? exchange.Connection!.LastActive + exchange.ServerTimeout() : long.MaxValue;
 
-    /// <summary>Begins with a server.</summary>
-    /// <param name="answers">What it has said already is in the downward pump.</param>
-    public void Begin(bool answers = false)
+    /// <summary>Starts forwarding.</summary>
+    /// <param name="hasPendingResponse">True if the downstream pump already holds the server's data.</param>
+    public void Begin(bool hasPendingResponse = false)
     {
-        (_first, _broken, _farewell) = (null, null, 0);
+        (_firstClosed, _serverFailure, _serverShutdownAt) = (null, null, 0);
         up.Begin(BodyKind.UntilClose, 0, Session.Client, exchange.Connection);
-        if (!answers)
+        if (!hasPendingResponse)
             down.Begin(BodyKind.UntilClose, 0, exchange.Connection!, Session.Client);
         up.IsLast = down.IsLast = true;
     }
 
-    /// <summary>Moves what can be moved now.</summary>
-    /// <returns>How it ended; null: it goes on.</returns>
-    public SessionOutcome? Move()
+    /// <summary>Moves as much data as possible.</summary>
+    /// <returns>The outcome if the tunnel has ended, otherwise null.</returns>
+    public SessionOutcome? Process()
     {
         var client = Session.Client;
-        if (_broken is not null)
-            return client.IsBroken ? _broken : null;
+        if (_serverFailure is not null)
+            return client.IsBroken ? _serverFailure : null;
         var server = exchange.Connection!;
-        if (client.IsBroken && up.IsOver)
+        if (client.IsBroken && up.IsDone)
             return SessionOutcome.ClientReset;
-        if (server.IsBroken && down.IsOver)
-            return Break(SessionOutcome.ServerReset);
+        if (server.IsBroken && down.IsDone)
+            return OnServerFailed(SessionOutcome.ServerReset);
 
         var (upward, downward) = (up.Run(), down.Run());
-        // A broken sink may have left bytes or its reason to be read on the same socket.
-        if (upward == PumpState.SinkBroken && !down.IsOver)
-            downward = RunOut(server, down);
-        else if (downward == PumpState.SinkBroken && !up.IsOver)
-            upward = RunOut(client, up);
-        Count();
+        // A socket that failed on write may still have data or its error to read.
+        if (upward == PumpState.SinkBroken && !down.IsDone)
+            downward = DrainFailed(server, down);
+        else if (downward == PumpState.SinkBroken && !up.IsDone)
+            upward = DrainFailed(client, up);
+        CountBytes();
 
-        // A side that takes nothing more may still have something to say.
-        if ((up.IsOver && down.IsOver) || upward == PumpState.SourceBroken || downward == PumpState.SourceBroken)
+        // A side that no longer accepts data may still have data to send.
+        if ((up.IsDone && down.IsDone) || upward == PumpState.SourceBroken || downward == PumpState.SourceBroken)
         {
             return upward == PumpState.SourceBroken || downward == PumpState.SinkBroken ? SessionOutcome.ClientReset
-                : downward == PumpState.SourceBroken || upward == PumpState.SinkBroken ? Break(SessionOutcome.ServerReset)
-                : _first ?? SessionOutcome.ClientClosed;
+                : downward == PumpState.SourceBroken || upward == PumpState.SinkBroken ? OnServerFailed(SessionOutcome.ServerReset)
+                : _firstClosed ?? SessionOutcome.ClientClosed;
         }
 
         if (upward == PumpState.Finished)
-            Finish(SessionOutcome.ClientClosed, server);
+            PropagateClose(SessionOutcome.ClientClosed, server);
         if (downward == PumpState.Finished)
-            Finish(SessionOutcome.ServerClosed, client);
+            PropagateClose(SessionOutcome.ServerClosed, client);
         if (upward == PumpState.Yielded || downward == PumpState.Yielded)
-            Session.RunAgain();
+            Session.ScheduleResume();
         return null;
     }
 
-    /// <summary>The deadline has come.</summary>
-    /// <returns>As <see cref="Move"/>.</returns>
-    public SessionOutcome? Expire()
+    /// <summary>Handles the deadline.</summary>
+    /// <returns>See <see cref="Process"/>.</returns>
+    public SessionOutcome? OnTimeout()
     {
         var client = Session.Client;
         var now = client.Loop.Now;
-        if (_broken is not null)
+        if (_serverFailure is not null)
         {
-            if (client.HasTaken())
+            if (client.PollSendProgress())
                 client.LastActive = now;
-            _nextLook = now + LookMilliseconds;
-            return client.Undelivered > 0 && now < client.LastActive + Session.Frontend.ClientTimeout ? null : _broken;
+            _nextPoll = now + DrainPollMilliseconds;
+            return client.Undelivered > 0 && now < client.LastActive + Session.Frontend.ClientTimeout ? null : _serverFailure;
         }
 
-        if (_farewell > 0)
+        if (_serverShutdownAt > 0)
         {
-            _farewell = 0;
-            exchange.Connection!.EndSending();
+            _serverShutdownAt = 0;
+            exchange.Connection!.ShutdownSend();
             return null;
         }
 
-        // The kernel may have some megabytes for a side that seems silent, and a slow one takes minutes for them: then the other had reason to
-        // wait as well.
+        // The kernel may buffer megabytes for a side that appears silent, and a slow peer takes minutes to read them. Progress there also
+        // justifies the other side's silence.
         var server = exchange.Connection!;
-        if (client.HasTaken() | server.HasTaken())
+        if (client.PollSendProgress() | server.PollSendProgress())
             client.LastActive = server.LastActive = now;
         if (now < Deadline)
             return null;
-        return ClientDeadline <= ServerDeadline ? SessionOutcome.ClientTimeout : Break(SessionOutcome.ServerTimeout);
+        return ClientDeadline <= ServerDeadline ? SessionOutcome.ClientTimeout : OnServerFailed(SessionOutcome.ServerTimeout);
     }
 
-    /// <summary>Gives back what its pumps hold.</summary>
+    /// <summary>Releases the resources of both pumps.</summary>
     public void Release()
     {
         up.Release();
         down.Release();
     }
 
-    private static PumpState RunOut(Connection broken, Pump pump)
+    private static PumpState DrainFailed(Connection broken, Pump pump)
     {
         broken.Readable = broken.HungUp = true;
         return pump.Run();
     }
 
-    /// <summary>One direction is over: passes the end on, once.</summary>
-    private void Finish(SessionOutcome first, Connection sink)
+    /// <summary>Propagates the first half-close to the other side.</summary>
+    private void PropagateClose(SessionOutcome first, Connection sink)
     {
-        if (_first is not null)
+        if (_firstClosed is not null)
             return;
-        _first = first;
-        // A browser ends its stream with the goodbye of its WebSocket, which a server of HTTP/1 has to answer. Many take the end of a connection for a
-        // client that has gone, and say nothing more.
+        _firstClosed = first;
+        // A browser ends its stream together with its WebSocket Close frame, to which an HTTP/1 server must reply. Many servers treat a FIN
+        // as a disconnect and send nothing more, so delay it.
         if (first == SessionOutcome.ClientClosed && Session.Client.IsStream && !sink.IsStream)
-            _farewell = Session.Client.Loop.Now + FarewellMilliseconds;
+            _serverShutdownAt = Session.Client.Loop.Now + CloseDelayMilliseconds;
         else
-            sink.EndSending();
+            sink.ShutdownSend();
     }
 
-    /// <summary>The server broke or was given up. RST tells the client so, and drops what it has not taken yet: it has to wait for that.</summary>
-    private SessionOutcome? Break(SessionOutcome outcome)
+    /// <summary>
+    /// Handles a server failure or timeout. The RST to the client would discard undelivered data, so it is delayed until that data has been
+    /// received.
+    /// </summary>
+    private SessionOutcome? OnServerFailed(SessionOutcome outcome)
     {
         var client = Session.Client;
-        _ = client.HasTaken();
+        _ = client.PollSendProgress();
         if (client.Undelivered == 0)
             return outcome;
         exchange.Disconnect(abort: true);
-        _broken = outcome;
+        _serverFailure = outcome;
         client.LastActive = client.Loop.Now;
-        _nextLook = client.LastActive + LookMilliseconds;
-        client.Loop.Wheel.Set(Session, _nextLook);
+        _nextPoll = client.LastActive + DrainPollMilliseconds;
+        client.Loop.Wheel.Set(Session, _nextPoll);
         return null;
     }
 
-    private void Count()
+    private void CountBytes()
     {
-        var hasAnswered = Session.BytesOut > 0;
-        exchange.Count(up.TakeMoved(), down.TakeMoved());
-        if (!hasAnswered && Session.BytesOut > 0)
-            exchange.Server!.Served();
+        var hasResponded = Session.BytesOut > 0;
+        exchange.CountBytes(up.TakeByteCount(), down.TakeByteCount());
+        if (!hasResponded && Session.BytesOut > 0)
+            exchange.Server!.RecordSuccess();
     }
 }

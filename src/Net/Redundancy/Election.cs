@@ -4,8 +4,8 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Redundancy;
 
 /// <summary>
-/// What the redundancy protocols differ in: who outranks whom, and how long a node waits. One object a protocol, without state;
-/// any thread. Intervals and results in microseconds; priorities are ours, 1-254, whatever the protocol sends instead.
+/// The protocol-specific parts of the election: ranking and timers. There is one stateless, thread-safe instance per protocol. Intervals
+/// and results are in microseconds. Priorities are always 1-254, regardless of the protocol's wire format.
 /// </summary>
 public abstract class Election
 {
@@ -18,7 +18,7 @@ public abstract class Election
     /// <summary>CARP version 2.</summary>
     public static Election Carp { get; } = new CarpElection();
 
-    /// <summary>The rules of a protocol.</summary>
+    /// <summary>Returns the election for a protocol.</summary>
     public static Election Of(RedundancyProtocol protocol) => protocol switch
     {
         RedundancyProtocol.Vrrp2 => Vrrp2,
@@ -27,26 +27,29 @@ public abstract class Election
         _ => throw new ArgumentOutOfRangeException(nameof(protocol), protocol, "unknown protocol"),
     };
 
-    /// <summary>From one advert of a Master to its next.</summary>
-    /// <param name="interval">As configured.</param>
+    /// <summary>The time between two adverts of a Master.</summary>
+    /// <param name="interval">The configured interval.</param>
     public abstract long AdvertInterval(byte priority, long interval);
 
-    /// <summary>Wait of a Backup before it takes over from a Master that has released the address or ranks lower: the best of several goes first.</summary>
+    /// <summary>
+    /// How long a Backup waits before it takes over from a Master that has released the address or ranks lower. The highest-priority Backup
+    /// waits least.
+    /// </summary>
     /// <param name="masterInterval">Learned from the Master.</param>
     public abstract long Skew(byte priority, long masterInterval);
 
-    /// <summary>Silence of the Master after which a Backup takes over.</summary>
-    /// <param name="interval">As configured.</param>
+    /// <summary>How long the Master may be silent before a Backup takes over.</summary>
+    /// <param name="interval">The configured interval.</param>
     /// <param name="masterInterval">Learned from the Master.</param>
     public abstract long MasterDown(byte priority, long interval, long masterInterval);
 
-    /// <summary>Above 0 if another node, by its last advert, ranks higher than this one; 0 if equal.</summary>
-    /// <param name="interval">As configured here.</param>
-    /// <param name="otherInterval">From the other's advert.</param>
+    /// <summary>Returns a positive value if the other node's last advert outranks this node, and 0 for a tie.</summary>
+    /// <param name="interval">The locally configured interval.</param>
+    /// <param name="otherInterval">The interval in the other node's advert.</param>
     public abstract int Compare(byte otherPriority, long otherInterval, byte priority, long interval);
 
-    /// <summary>Whether the other one of two Masters of equal rank stays.</summary>
-    /// <param name="other">The source of its adverts.</param>
-    /// <param name="own">The source of ours, of the same family.</param>
+    /// <summary>Whether this node yields to another Master of equal rank.</summary>
+    /// <param name="other">The source address of the other Master's adverts.</param>
+    /// <param name="own">The local source address, in the same family.</param>
     public abstract bool YieldsTie(WireAddress other, WireAddress own);
 }

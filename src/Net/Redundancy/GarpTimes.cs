@@ -2,7 +2,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Redundancy;
 
-/// <summary><see cref="GarpSettings"/> as the machine counts: durations in microseconds.</summary>
+/// <summary><see cref="GarpSettings"/> with durations in microseconds, as the state machine uses them.</summary>
 public readonly record struct GarpTimes(
     int Repeat, long Delay, long Interval, long Refresh, int RefreshRepeat, int LowerPrioRepeat, long LowerPrioDelay, int Verify)
 {

@@ -5,65 +5,69 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Redundancy;
 
 /// <summary>
-/// The redundancy engine as its owners see it: one state machine per VIP, all run by one dedicated thread.
-/// Outlives an actor system, so that a node that lost its cluster keeps its place on the wire.
-/// Every method may be called from any thread, returns at once and never waits for the redundancy thread.
+/// Runs one state machine per VIP on a dedicated thread. The engine outlives the actor system, so a node that has lost its cluster still
+/// takes part in elections. All methods are thread-safe and return without waiting for the redundancy thread.
 /// </summary>
 public interface IRedundancyEngine : IDisposable
 {
     /// <summary>
-    /// Starts the machine of a VIP in Backup, or adapts a running one to changed settings; with equal settings only the
-    /// priority is set, so that calling it again is harmless.
+    /// Starts a VIP's state machine in Backup, or applies changed settings to a running one. With unchanged settings only the priority is
+    /// set, so the call is idempotent.
     /// </summary>
-    /// <param name="priority">2-254; the rank of this node for the VIP.</param>
+    /// <param name="priority">This node's priority for the VIP, 2-254.</param>
     void Open(VipSettings vip, byte priority);
 
-    /// <summary>Changes the priority of an open VIP; unknown names are ignored.</summary>
-    /// <param name="cause">Why, for the transitions that follow from it.</param>
+    /// <summary>Changes the priority of an open VIP. Unknown names are ignored.</summary>
+    /// <param name="cause">The reason, reported with the resulting transitions.</param>
     void SetPriority(string vip, byte priority, string cause);
 
     /// <summary>
-    /// Says that the process of the VIP's Master seems to have ended. The machine asks the Master on the wire and takes over within
-    /// milliseconds if it does not answer; a living Master keeps the address. Unknown names are ignored.
+    /// Reports that the process of the VIP's Master seems to have exited. The state machine probes the Master and takes over within
+    /// milliseconds if there is no reply. A live Master keeps the address. Unknown names are ignored.
     /// </summary>
     void Suspect(string vip);
 
-    /// <summary>Says that the process of a node seems to have ended: without a beat it is found silent sooner (<see cref="WatchNodes"/>).</summary>
-    /// <param name="address">One of the node's own on a segment of VIPs.</param>
+    /// <summary>
+    /// Reports that a node's process seems to have exited, which shortens its heartbeat timeout (<see cref="WatchNodes"/>).
+    /// </summary>
+    /// <param name="address">One of that node's own addresses on a VIP segment.</param>
     void SuspectNode(IPAddress address);
 
     /// <summary>
-    /// Says how many other nodes the cluster has. Once all of them are heard beating, adverts may come at <see cref="VipSettings.CalmInterval"/>.
+    /// Sets the number of other nodes in the cluster. Once heartbeats arrive from all of them, adverts may slow to
+    /// <see cref="VipSettings.ThrottledInterval"/>.
     /// </summary>
     void ExpectNodes(int others);
 
     /// <summary>
-    /// Says what a track means now to the VIPs that name it: a fault releases them at once (priority 0) and keeps them away until it
-    /// is over; a weight is added to this node's priority, within 2-254.
+    /// Sets the current effect of a track on the VIPs that reference it. A fault releases them immediately (priority 0) until it clears. A
+    /// weight is added to this node's priority, within 2-254.
     /// </summary>
-    /// <param name="detail">What was seen, for the transitions that follow from it.</param>
+    /// <param name="detail">The observation, reported with the resulting transitions.</param>
     void SetTrack(string track, TrackEffect effect, string detail);
 
     /// <summary>
-    /// Releases a VIP. A Master offers it to the Backups for up to two advertisement intervals (at most 1 s) while it still answers;
-    /// if none takes it: priority 0 advert, addresses off. A last transition to Initialize is reported; the machine is gone then.
+    /// Releases a VIP. A Master keeps serving while it offers the VIP to the Backups for up to two advertisement intervals (at most 1 s).
+    /// If none takes over, it sends a priority 0 advert and removes the addresses. The state machine is removed after a final transition to
+    /// Initialize is reported.
     /// </summary>
     void Close(string vip, string cause);
 
     /// <summary>
-    /// Reports the present state of every machine and then every transition, in order, on a thread of the engine's own that is
-    /// not the redundancy thread. Disposing the result ends it.
+    /// Reports the current state of every VIP and then every transition, in order, on an engine thread other than the redundancy thread.
+    /// Dispose the result to unsubscribe.
     /// </summary>
-    /// <param name="present">Called between the two.</param>
-    IDisposable Subscribe(Action<VipTransition> observer, Action? present = null);
+    /// <param name="onSnapshotComplete">Called after the current states and before the first transition.</param>
+    IDisposable Subscribe(Action<VipTransition> observer, Action? onSnapshotComplete = null);
 
     /// <summary>
-    /// Reports which nodes of the cluster beat, and then whenever one falls silent or is back, within some 50 ms; on a thread of the engine's own that is not the
-    /// redundancy thread. Nodes whose beats do not arrive here are never told of. Disposing the result ends it.
+    /// Reports which cluster nodes send heartbeats, and then each node that falls silent or returns, within about 50 ms. Runs on an engine
+    /// thread other than the redundancy thread. Nodes whose heartbeats never arrive here are not reported. Dispose the result to
+    /// unsubscribe.
     /// </summary>
-    IDisposable WatchNodes(Action<NodeLife> observer);
+    IDisposable WatchNodes(Action<NodeLiveness> observer);
 
-    /// <summary>A consistent enough copy of the counters, for operators.</summary>
+    /// <summary>An approximately consistent snapshot of the counters, for operators.</summary>
     RedundancyCounters Counters { get; }
 }
 
@@ -75,12 +79,17 @@ public enum VipState
     Master,
 }
 
-/// <summary>One step of one VIP's machine, or its present state at the time of subscription and whenever only its priority has changed (<paramref name="From"/> equals <paramref name="To"/>).</summary>
+/// <summary>
+/// A transition of a VIP's state machine. On subscription, and when only the priority has changed, it carries the current state
+/// (<paramref name="From"/> equals <paramref name="To"/>).
+/// </summary>
 /// <param name="Vip">Name of the VIP.</param>
-/// <param name="Priority">Own priority at that time.</param>
-/// <param name="Owner">Source address of the last advert of another node; null: none heard, or this node is Master.</param>
-/// <param name="Cause">Why, in words: the words of RFC 6527's vrrpv3MasterReason where it has one (priority, preempted, masterNoResponse).</param>
-/// <param name="Timestamp"><see cref="TimeProvider.GetTimestamp"/> of the step.</param>
+/// <param name="Priority">The local priority at that time.</param>
+/// <param name="Owner">Source address of the last advert from another node; null if none was received or this node is Master.</param>
+/// <param name="Cause">
+/// The reason as text. Uses the values of RFC 6527's vrrpv3MasterReason where one applies (priority, preempted, masterNoResponse).
+/// </param>
+/// <param name="Timestamp"><see cref="TimeProvider.GetTimestamp"/> of the transition.</param>
 public sealed record VipTransition(
     string Vip,
     VipState From,
@@ -90,46 +99,55 @@ public sealed record VipTransition(
     string Cause,
     long Timestamp)
 {
-    /// <summary>What <c>Cause</c> puts in words; who decides by the cause decides by this.</summary>
+    /// <summary>The machine-readable form of <c>Cause</c>. Base decisions on this value, not on the text.</summary>
     public TransitionCause Trigger { get; init; }
 
-    /// <summary>Backup only: it took no part before, as at a start or without a link. One that was Master before and yielded has been there all the time.</summary>
+    /// <summary>
+    /// Backup only: true if the node has just joined the election, for example after startup or link loss. False for a Master that yielded.
+    /// </summary>
     public bool IsReturn { get; init; }
 
-    /// <summary>With a takeover from a lost or releasing Master: how long it had been silent, which is how long clients had no owner; else null.</summary>
+    /// <summary>
+    /// For a takeover from a lost or releasing Master: how long it had been silent, and so how long the VIP had no owner. Otherwise null.
+    /// </summary>
     public TimeSpan? OwnerSilence { get; init; }
 
-    /// <summary>Backup only: the Master that it hears is no node of the cluster; null: it is one, or nobody is Master.</summary>
+    /// <summary>Backup only: the current Master if it is outside the cluster. Null if it is a cluster node or there is no Master.</summary>
     public ForeignMaster? Foreign { get; init; }
 
-    /// <summary>How long the step took; null: this is none.</summary>
+    /// <summary>How long the transition took; null if this is not a transition.</summary>
     public StepTiming? Timing { get; init; }
 
-    /// <summary>Time from the last sign of the Master before to the moment at which its loss was certain; null: nobody was lost, or it was not measured.</summary>
+    /// <summary>
+    /// Time from the previous Master's last sign of life until its loss was certain; null if no Master was lost or the time was not
+    /// measured.
+    /// </summary>
     public TimeSpan? Detect => OwnerSilence is { } silence && Timing is { } timing ? silence - timing.Decide - timing.Announce : null;
 
     /// <summary>
-    /// Not null: no step, but something about an address that this node holds as Master, in words. Another machine claims it, by ARP or a
-    /// neighbour advertisement and without the adverts that would give it the right: both hardware addresses; it was announced again; told
-    /// once a second at most.
+    /// If not null, this is not a transition but a warning about an address that this node holds as Master. For example, another host
+    /// claims the address by ARP or neighbour advertisement without sending adverts. The text then has both MAC addresses, the address has
+    /// been announced again, and the warning is reported at most once a second.
     /// </summary>
     public string? Remark { get; init; }
 }
 
-/// <summary>A router that owns a VIP and is no node of the cluster, as keepalived or a firewall beside it.</summary>
-/// <param name="Address">Source of its adverts.</param>
-/// <param name="Priority">That of its last advert; with CARP 254 less its advskew.</param>
+/// <summary>A router outside the cluster that owns a VIP, such as keepalived or a firewall.</summary>
+/// <param name="Address">Source address of its adverts.</param>
+/// <param name="Priority">The priority in its last advert; with CARP, 254 minus advskew.</param>
 public sealed record ForeignMaster(System.Net.IPAddress Address, RedundancyProtocol Protocol, byte Priority);
 
-/// <summary>Where the time of a step went.</summary>
-/// <param name="Decide">From its cause (a timer that ran out, a frame that came, an order) until the redundancy thread took it up.</param>
-/// <param name="Announce">From there until its last effect: advert sent, addresses on or off the interface, neighbours told once.</param>
+/// <summary>The time that a transition took, by phase.</summary>
+/// <param name="Decide">From the trigger (a timer, frame or command) until the redundancy thread began to process it.</param>
+/// <param name="Announce">
+/// From then until the last effect: advert sent, addresses added or removed, and the first announcement sent.
+/// </param>
 public sealed record StepTiming(TimeSpan Decide, TimeSpan Announce);
 
-/// <summary>Counters since the start of the process.</summary>
-/// <param name="DroppedByReason">Received frames that changed nothing, by name of the rule that rejected them.</param>
-/// <param name="LargestLateness">How late the redundancy thread woke for a timer at worst.</param>
-/// <param name="LateWakeUps">How often it was late by more than half of the shortest advertisement interval.</param>
+/// <summary>Counters since process start.</summary>
+/// <param name="DroppedByReason">Received frames that were dropped, by reason.</param>
+/// <param name="LargestLateness">The longest delay with which the redundancy thread woke for a timer.</param>
+/// <param name="LateWakeUps">How often the thread was late by more than half of the shortest advertisement interval.</param>
 public sealed record RedundancyCounters(
     long AdvertsSent,
     long AdvertsReceived,
@@ -137,9 +155,9 @@ public sealed record RedundancyCounters(
     TimeSpan LargestLateness,
     long LateWakeUps)
 {
-    /// <summary>Adverts that the system refused to send.</summary>
+    /// <summary>Adverts that the kernel failed to send.</summary>
     public long AdvertsUnsent { get; init; }
 
-    /// <summary>Received frames, adverts and others, that the kernel's capture buffer had no room for.</summary>
+    /// <summary>Received frames of any kind that were lost because the kernel's capture buffer was full.</summary>
     public long FramesLost { get; init; }
 }

@@ -1,82 +1,82 @@
 namespace HaActors.Net.Redundancy;
 
-/// <summary>What a node knows of the life of another one.</summary>
+/// <summary>The liveness of a peer.</summary>
 public enum PeerPhase
 {
-    /// <summary>Its beat is heard, but its kernel has answered no question yet: silence would prove nothing.</summary>
+    /// <summary>Heartbeats arrive, but the peer has not yet replied to an ARP probe, so an unanswered probe would prove nothing.</summary>
     Unproven,
 
-    /// <summary>Its beat is heard.</summary>
+    /// <summary>Heartbeats arrive.</summary>
     Beating,
 
-    /// <summary>It has fallen silent, and its kernel is asked whether the machine lives.</summary>
+    /// <summary>Heartbeats have stopped, and ARP probes are testing whether the host is alive.</summary>
     Asked,
 
-    /// <summary>The machine lives, as its kernel answers; its process does not beat.</summary>
+    /// <summary>The host replies to probes, but the process sends no heartbeats.</summary>
     Stalled,
 
-    /// <summary>The process has not beaten for long; nobody asks any more.</summary>
+    /// <summary>The process has sent no heartbeats for a long time, and probing has stopped.</summary>
     Gone,
 
-    /// <summary>The kernel is silent as well: the machine is dead, or cut off.</summary>
+    /// <summary>The host does not reply to probes either: it is dead or unreachable.</summary>
     Dead,
 }
 
-/// <summary>What can be learned of another node.</summary>
+/// <summary>The inputs of the peer failure detector.</summary>
 public enum PeerEventKind
 {
-    /// <summary>A beat has come.</summary>
+    /// <summary>A heartbeat arrived.</summary>
     Beat,
 
-    /// <summary>Its kernel has answered a question.</summary>
+    /// <summary>The peer's kernel replied to a probe.</summary>
     Answer,
 
-    /// <summary><see cref="PeerState.Due"/> has come.</summary>
+    /// <summary><see cref="PeerState.Due"/> was reached.</summary>
     Due,
 
-    /// <summary>Connections of its process have ended without a word, as all do when it dies.</summary>
+    /// <summary>Connections to the peer's process closed abruptly, as they do when it crashes.</summary>
     Closed,
 }
 
-/// <summary>One event for <see cref="PeerRules.Step"/>.</summary>
-/// <param name="At">When it was, by a clock that never steps, microseconds.</param>
-/// <param name="Sequence">Beat: its number.</param>
+/// <summary>An event for <see cref="PeerFailureDetector.Step"/>.</summary>
+/// <param name="At">Monotonic time of the event, in microseconds.</param>
+/// <param name="Sequence">The sequence number, for a heartbeat.</param>
 public readonly record struct PeerEvent(PeerEventKind Kind, long At, uint Sequence = 0);
 
-/// <summary>What is to be done.</summary>
+/// <summary>The action that the failure detector requests.</summary>
 public enum PeerEffect
 {
     None,
 
-    /// <summary>Ask its kernel.</summary>
-    Ask,
+    /// <summary>Send an ARP probe.</summary>
+    Probe,
 
-    /// <summary>Its addresses need a new owner now.</summary>
-    Bury,
+    /// <summary>The peer is dead. Its addresses need a new owner now.</summary>
+    DeclareDead,
 
-    /// <summary>Its process is held up: its addresses have as long as without beats.</summary>
-    Doubt,
+    /// <summary>The peer's process is stalled. Its VIPs use the normal advert timeout, as without heartbeats.</summary>
+    MarkStalled,
 
-    /// <summary>Its process has ended, as its connections have closed since it was heard: its addresses need a new owner, too.</summary>
+    /// <summary>The peer's process has exited: its connections closed after its last heartbeat. Its addresses need a new owner.</summary>
     End,
 
-    /// <summary>It is back.</summary>
-    Welcome,
+    /// <summary>The peer is alive again.</summary>
+    MarkAlive,
 }
 
-/// <summary>The whole changing state of one watch over another node: a value. Times in microseconds.</summary>
-/// <param name="HeardAt">Of the last beat.</param>
-/// <param name="Due">When to tell of the time; <see cref="long.MaxValue"/>: never.</param>
-/// <param name="Sequence">Of the last beat.</param>
-/// <param name="Questions">Asked only: how many were put.</param>
-/// <param name="IsDoubted">Its process has not beaten since it was found to be held up.</param>
-/// <param name="Pause">Silence that the machine is allowed, as it has stood still for nearly as long before; 0: none was seen.</param>
-/// <param name="PausedAt">When it did last.</param>
-/// <param name="Loss">Share of its beats that were lost lately.</param>
-/// <param name="ClosedAt">When connections of its process have closed last; 0: never.</param>
+/// <summary>The failure detector's state for one peer. Times are in microseconds.</summary>
+/// <param name="LastHeartbeatAt">Time of the last heartbeat.</param>
+/// <param name="Due">The next timeout; <see cref="long.MaxValue"/> for none.</param>
+/// <param name="Sequence">Sequence number of the last heartbeat.</param>
+/// <param name="ProbesSent">Number of probes sent, in the Asked phase only.</param>
+/// <param name="IsStalled">No heartbeat has arrived since the process was found stalled.</param>
+/// <param name="Pause">Silence allowed because the host has paused nearly this long before; 0 if no pause was seen.</param>
+/// <param name="PausedAt">Time of the last pause.</param>
+/// <param name="Loss">Fraction of recent heartbeats that were lost.</param>
+/// <param name="ClosedAt">When connections to the process last closed; 0 for never.</param>
 public readonly record struct PeerState(
-    PeerPhase Phase, long HeardAt, long Due, uint Sequence, int Questions, bool IsDoubted, long Pause, long PausedAt, double Loss, long ClosedAt = 0)
+    PeerPhase Phase, long LastHeartbeatAt, long Due, uint Sequence, int ProbesSent, bool IsStalled, long Pause, long PausedAt, double Loss, long ClosedAt = 0)
 {
-    /// <summary>Connections of its process have closed since it was heard.</summary>
-    public bool HasClosed => ClosedAt > HeardAt;
+    /// <summary>True if connections to the process have closed since the last heartbeat.</summary>
+    public bool HasClosed => ClosedAt > LastHeartbeatAt;
 }

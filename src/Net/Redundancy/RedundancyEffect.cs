@@ -2,31 +2,31 @@ using System.Runtime.CompilerServices;
 
 namespace HaActors.Net.Redundancy;
 
-/// <summary>What a machine wants done.</summary>
+/// <summary>The actions that a state machine can request.</summary>
 public enum RedundancyEffectKind
 {
     /// <summary>Send an advert with <see cref="RedundancyEffect.Priority"/>.</summary>
     SendAdvert,
 
     /// <summary>
-    /// Send an advert with <see cref="RedundancyEffect.Priority"/> to the Master alone, if it is known where that is: to other Backups it would look
-    /// like a weak Master, whom CARP replaces at once.
+    /// Send an advert with <see cref="RedundancyEffect.Priority"/> to the Master only, if its location is known. Other Backups would take
+    /// it for a low-priority Master, which CARP replaces immediately.
     /// </summary>
     AskMaster,
 
-    /// <summary>Put all addresses of the VIP on the interface. May fail.</summary>
+    /// <summary>Add all addresses of the VIP to the interface. May fail.</summary>
     AddAddresses,
 
-    /// <summary>Take all addresses of the VIP off the interface; one that is not there is no failure.</summary>
+    /// <summary>Remove all addresses of the VIP from the interface. A missing address is not an error.</summary>
     RemoveAddresses,
 
     /// <summary>Send one round of gratuitous ARP: one request and one reply per address.</summary>
     SendGratuitous,
 
-    /// <summary>Ask the known neighbours for an answer to our hardware address; after the first time, those that have not given it.</summary>
+    /// <summary>Probe the known neighbours for a reply to our MAC address. Later rounds probe only those that have not replied.</summary>
     AskNeighbours,
 
-    /// <summary>Tell the operator of those that never answered.</summary>
+    /// <summary>Warn the operator about neighbours that never replied.</summary>
     JudgeNeighbours,
 
     /// <summary>Start or restart <see cref="RedundancyEffect.Timer"/>.</summary>
@@ -35,20 +35,22 @@ public enum RedundancyEffectKind
     /// <summary>Stop every timer of the machine.</summary>
     StopTimers,
 
-    /// <summary>Stop <see cref="RedundancyEffect.Timer"/> if it runs.</summary>
+    /// <summary>Stop <see cref="RedundancyEffect.Timer"/> if it is running.</summary>
     StopTimer,
 }
 
-/// <summary>One effect. Effects are performed in order; when one fails the rest is dropped and the machine told.</summary>
-/// <param name="Priority">SendAdvert, AskMaster.</param>
-/// <param name="Timer">StartTimer, StopTimer.</param>
-/// <param name="Delay">StartTimer: microseconds from now.</param>
+/// <summary>
+/// An action requested by the state machine. Effects run in order. If one fails, the rest are dropped and the state machine is notified.
+/// </summary>
+/// <param name="Priority">For SendAdvert and AskMaster.</param>
+/// <param name="Timer">For StartTimer and StopTimer.</param>
+/// <param name="Delay">For StartTimer: microseconds from now.</param>
 public readonly record struct RedundancyEffect(RedundancyEffectKind Kind, byte Priority = 0, RedundancyTimer Timer = default, long Delay = 0);
 
 /// <summary>The ordered effects of one step, in a buffer of fixed size so that a step allocates nothing.</summary>
 public struct EffectList
 {
-    // The longest list is that of becoming Master: 9.
+    // Becoming Master produces the most effects: 9.
     private const int Capacity = 10;
 
     private Buffer _items;

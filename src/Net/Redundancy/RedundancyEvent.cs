@@ -2,31 +2,31 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy;
 
-/// <summary>What a machine can be told.</summary>
+/// <summary>The inputs of a VIP state machine.</summary>
 public enum RedundancyEventKind
 {
     /// <summary>The VIP was opened and its interface has a carrier (RFC 9568 section 6.4.1 Startup).</summary>
     Startup,
 
-    /// <summary>The VIP is closed. A Master hands it over first; told again, it releases at once.</summary>
+    /// <summary>The VIP is closed. A Master first tries to hand it over. A second Shutdown releases it immediately.</summary>
     Shutdown,
 
-    /// <summary>A good advert of another node for this vrid.</summary>
+    /// <summary>A valid advert for this VRID arrived from another node.</summary>
     AdvertReceived,
 
-    /// <summary>A timer that the machine had started has run out.</summary>
+    /// <summary>A timer expired.</summary>
     TimerFired,
 
-    /// <summary>The node's own priority for the VIP is another one.</summary>
+    /// <summary>The local priority for the VIP changed.</summary>
     PriorityChanged,
 
-    /// <summary>The parameters are others (interval, preempt, delays).</summary>
+    /// <summary>The parameters changed (interval, preempt, delays).</summary>
     ParametersChanged,
 
-    /// <summary>Something that the VIP depends on has failed: this node must not own it.</summary>
+    /// <summary>A dependency of the VIP failed, so this node must not own it.</summary>
     Fault,
 
-    /// <summary>Nothing that the VIP depends on has failed any more, and its interface has a carrier.</summary>
+    /// <summary>All dependencies of the VIP are healthy again, and its interface has a carrier.</summary>
     FaultOver,
 
     /// <summary>The interface has a carrier again.</summary>
@@ -35,32 +35,32 @@ public enum RedundancyEventKind
     /// <summary>The interface lost its carrier or is gone.</summary>
     LinkDown,
 
-    /// <summary>The Master's process is said to have ended; a rumour, which the machine verifies on the wire.</summary>
+    /// <summary>The Master's process is reported to have exited. The state machine verifies this with a probe.</summary>
     MasterSuspected,
 
-    /// <summary>Another machine answers for an address of the VIP; this node has asked, as it begins to listen.</summary>
+    /// <summary>Another host replied to the address probe that this node sent when it joined the election.</summary>
     AddressAnswered,
 
-    /// <summary>The Master's machine lives, and its process has not beaten for a while.</summary>
+    /// <summary>The Master's host is alive, but its process has stopped sending heartbeats.</summary>
     MasterStalled,
 
-    /// <summary>The Master's process has ended: it does not beat, and its connections have closed.</summary>
+    /// <summary>The Master's process has exited: its heartbeats have stopped and its connections have closed.</summary>
     MasterEnded,
 
-    /// <summary>It beats again.</summary>
+    /// <summary>The Master's heartbeats have resumed.</summary>
     MasterBack,
 
-    /// <summary>Another node begins to listen, or is back: who is Master says so.</summary>
+    /// <summary>Another node has joined the election or returned, and Masters should send an advert.</summary>
     RollCall,
 
-    /// <summary>The Master's machine is dead: neither its process nor its kernel answers.</summary>
+    /// <summary>The Master's host is dead: neither its process nor its kernel responds.</summary>
     MasterDead,
 
-    /// <summary>The operating system refused an effect; the effects after it were not performed.</summary>
+    /// <summary>An effect failed in the operating system. The remaining effects were skipped.</summary>
     EffectFailed,
 }
 
-/// <summary>The timers of one machine. At most one of each runs; starting a running one restarts it.</summary>
+/// <summary>The timers of a state machine. Each has at most one instance, and starting a running timer restarts it.</summary>
 public enum RedundancyTimer
 {
     /// <summary>Adver_Timer: Master only.</summary>
@@ -69,7 +69,7 @@ public enum RedundancyTimer
     /// <summary>Master_Down_Timer: Backup only.</summary>
     MasterDown,
 
-    /// <summary>Preempt delay: Backup only, while a Master of lower priority lives.</summary>
+    /// <summary>Preempt delay: Backup only, while a lower-priority Master is alive.</summary>
     PreemptDelay,
 
     /// <summary>Next round of a burst of gratuitous ARP.</summary>
@@ -81,20 +81,20 @@ public enum RedundancyTimer
     /// <summary>Refreshing gratuitous ARP (garp_master_refresh).</summary>
     GarpRefresh,
 
-    /// <summary>Master only: neighbours are asked whether they have learned of the takeover, or what they answered is judged.</summary>
+    /// <summary>Master only: probe whether neighbours have learned of the takeover, or evaluate their replies.</summary>
     Verify,
 
-    /// <summary>Initialize only: try again after a refused effect.</summary>
+    /// <summary>Initialize only: retry after a failed effect.</summary>
     Retry,
 
-    /// <summary>Master only: another machine has claimed an address, and no advert has explained it since.</summary>
+    /// <summary>Master only: another host has claimed an address, and no advert has followed.</summary>
     Claim,
 
-    /// <summary>Master only, while closing: nobody took the address over, release it.</summary>
+    /// <summary>Master only, while closing: release the address because no node took over.</summary>
     Handover,
 }
 
-/// <summary>One event for <see cref="RedundancyMachine.Step"/>. Which fields count depends on the kind.</summary>
+/// <summary>An event for <see cref="RedundancyMachine.Step"/>. The kind determines which fields apply.</summary>
 public readonly struct RedundancyEvent
 {
     public RedundancyEventKind Kind { get; private init; }
@@ -102,19 +102,19 @@ public readonly struct RedundancyEvent
     /// <summary>TimerFired.</summary>
     public RedundancyTimer Timer { get; private init; }
 
-    /// <summary>TimerFired: how late the thread noticed, microseconds.</summary>
+    /// <summary>TimerFired: how late the timer was processed, in microseconds.</summary>
     public long Lateness { get; private init; }
 
     /// <summary>AdvertReceived: 0-255. PriorityChanged: 1-255.</summary>
     public byte Priority { get; private init; }
 
-    /// <summary>PriorityChanged: the cluster wants it so; else something that the VIP depends on has changed.</summary>
+    /// <summary>PriorityChanged: true if the cluster's plan caused the change, false if a dependency of the VIP did.</summary>
     public bool IsPlanned { get; private init; }
 
     /// <summary>AdvertReceived: sender.</summary>
     public WireAddress Source { get; private init; }
 
-    /// <summary>AdvertReceived: Max Advertise Interval. MasterStalled: for how long it has been silent. Microseconds.</summary>
+    /// <summary>AdvertReceived: Max Advertise Interval. MasterStalled: how long the Master has been silent. In microseconds.</summary>
     public long Interval { get; private init; }
 
     public static RedundancyEvent Of(RedundancyEventKind kind) => new() { Kind = kind };

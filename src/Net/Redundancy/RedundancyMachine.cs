@@ -3,103 +3,112 @@ using static HaActors.Net.Redundancy.RedundancyEffectKind;
 namespace HaActors.Net.Redundancy;
 
 /// <summary>
-/// The redundancy protocols as one pure function: the state machine of RFC 9568 section 6.4 (Active called Master), which CARP's
-/// INIT, BACKUP and MASTER follow as well. What differs is in <see cref="Election"/>. No clock, no I/O, no allocation.
+/// The state machine of RFC 9568 section 6.4 (Active is called Master) as a pure function: no clock, I/O or allocation. CARP's INIT, BACKUP
+/// and MASTER follow it too; <see cref="Election"/> holds the differences.
 /// <list type="bullet">
-/// <item>Taking over from a silent or releasing Master: advert, addresses, gratuitous ARP (keepalived's order: a rival yields first).</item>
-/// <item>Preempting a living Master: addresses, gratuitous ARP, advert. The old owner answers until the new one does, so nothing is lost.</item>
-/// <item>A Backup that may preempt does so after Skew_Time instead of letting Master_Down_Timer run out (RFC: discard); the skew
-/// lets the best of several go first.</item>
-/// <item>A Master that yields sends one advert after its addresses are off. The winner answers it, gratuitous ARP included, so
-/// that clients of the loser find the winner also when the winner never heard the loser before.</item>
-/// <item>A closed Master first offers the address with priority 1, so that a Backup preempts it while it still answers; it
-/// releases with priority 0 (RFC: at once) when nobody did in time, as with Backups that do not preempt.</item>
-/// <item>A Backup that hears that the Master's process has ended asks it with one advert of priority 1, which a living Master
-/// answers at once (RFC 9568 section 6.4.3) and every other node ignores; without an answer it takes over. A false rumour costs
-/// two adverts.</item>
+/// <item>Takeover from a silent or releasing Master: advert, addresses, gratuitous ARP. This is keepalived's order, and makes a competing
+/// Master yield first.</item>
+/// <item>Preemption of a live Master: addresses, gratuitous ARP, advert. The old owner serves until the new one does.</item>
+/// <item>A Backup that may preempt does so after Skew_Time, so that the highest priority goes first. The RFC discards the advert and lets
+/// Master_Down_Timer expire.</item>
+/// <item>A Master that yields sends one advert after removing its addresses. The winner replies with an advert and gratuitous ARP, so the
+/// loser's clients find it even if it had never received the loser's adverts.</item>
+/// <item>A closed Master first advertises priority 1, so that a Backup preempts it while it still serves. If none does in time, for example
+/// because preemption is off, it releases with priority 0. The RFC releases immediately.</item>
+/// <item>A Backup that suspects the Master's process has exited probes it with one advert of priority 1. A live Master replies immediately
+/// (RFC 9568 section 6.4.3) and other nodes ignore it. Without a reply the Backup takes over. A false suspicion costs two adverts.</item>
 /// </list>
 /// </summary>
 public static class RedundancyMachine
 {
-    /// <summary>From a takeover to the first question to neighbours, and from one to the next: far above what an answer takes. Microseconds.</summary>
-    public const long QuestionInterval = 100_000;
+    /// <summary>
+    /// Delay before the first neighbour probe after a takeover, and between probes, in microseconds. Far longer than a reply takes.
+    /// </summary>
+    public const long NeighbourProbeInterval = 100_000;
 
-    /// <summary>First wait after a refused effect, doubled each time up to <see cref="LongestRetry"/>. Microseconds.</summary>
-    public const long ShortestRetry = 1_000_000;
+    /// <summary>First retry delay after a failed effect, in microseconds. Doubles each time up to <see cref="MaxRetryDelay"/>.</summary>
+    public const long MinRetryDelay = 1_000_000;
 
     /// <summary>Microseconds.</summary>
-    public const long LongestRetry = 30_000_000;
+    public const long MaxRetryDelay = 30_000_000;
 
     /// <summary>
-    /// Longest wait of a closed Master for its successor; two intervals if that is shorter, as a successor of ours comes within
-    /// Skew_Time, which is less than one. Microseconds.
+    /// How long a closed Master waits for a successor, in microseconds. Two intervals apply if that is shorter, because a cluster node
+    /// takes over within Skew_Time, which is less than one interval.
     /// </summary>
-    public const long LongestHandover = 1_000_000;
+    public const long MaxHandoverTime = 1_000_000;
 
-    /// <summary>Wait for the answer of a suspected Master, some ten times what a living one takes for it. Microseconds.</summary>
-    public const long SuspicionWait = 4_000;
+    /// <summary>Timeout for the reply of a suspected Master, in microseconds. About ten times what a live Master needs.</summary>
+    public const long MasterProbeTimeout = 4_000;
 
     /// <summary>
-    /// What Skew_Time is a part of after the death of a machine: two successors of one plan are 3 ms apart, time for an advert and for threads to wake.
-    /// Microseconds.
+    /// The base interval for Skew_Time after a host dies, in microseconds. It puts two successors of one plan 3 ms apart, enough for an
+    /// advert and for threads to wake.
     /// </summary>
     public const long SuccessionInterval = 20_000;
 
-    /// <summary>Longest usual interval, the default of keepalived, ucarp and BSD: of an owner that was not heard yet. Microseconds.</summary>
-    public const long UnheardInterval = 1_000_000;
+    /// <summary>
+    /// The advert interval assumed for an owner that has not advertised yet, in microseconds. It is the longest common one, the default of
+    /// keepalived, ucarp and BSD.
+    /// </summary>
+    public const long UnknownOwnerInterval = 1_000_000;
 
-    /// <summary>Wait for the owner's answer to a node that begins to listen: many times what a kernel takes. Microseconds.</summary>
-    public const long UnansweredWait = 150_000;
+    /// <summary>
+    /// Timeout for the owner's reply to the address probe of a joining node, in microseconds. Many times what a kernel needs.
+    /// </summary>
+    public const long OwnerProbeTimeout = 150_000;
 
-    /// <summary>Adverts that come at the short interval after a change, a second's worth at 50 ms.</summary>
-    public const int EagerAdverts = 20;
+    /// <summary>Number of adverts sent at the short interval after a change: one second at 50 ms.</summary>
+    public const int FastAdvertCount = 20;
 
-    /// <summary>Lowest of a node that takes part, as Master or Backup.</summary>
-    public const byte LowestPriority = LeavingPriority + 1;
+    /// <summary>The lowest priority of a participating node, Master or Backup.</summary>
+    public const byte MinPriority = LeavingPriority + 1;
 
-    /// <summary>Of a Master on its way out, and of the question whether a Master lives.</summary>
+    /// <summary>The priority of a Master that is shutting down, and of the advert that probes a Master.</summary>
     internal const byte LeavingPriority = 1;
 
-    /// <summary>Of the node whose own the addresses are: it preempts whatever the settings say (section 6.1).</summary>
-    private const byte OwnerPriority = 255;
+    /// <summary>The priority of the IP address owner, which preempts regardless of the settings (section 6.1).</summary>
+    private const byte AddressOwnerPriority = 255;
 
-    /// <summary>The next state, and in <paramref name="effects"/> what is to be done, in order.</summary>
+    /// <summary>Returns the next state and fills <paramref name="effects"/> with the actions to perform, in order.</summary>
     public static RedundancyState Step(in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e, ref EffectList effects)
     {
         effects.Clear();
         return e.Kind switch
         {
-            RedundancyEventKind.Startup => s.State == VipState.Initialize ? Listen(p, s, TransitionCause.Startup, ref effects) : s,
-            RedundancyEventKind.LinkUp => s.State == VipState.Initialize ? Listen(p, s, TransitionCause.LinkUp, ref effects) : s,
-            RedundancyEventKind.FaultOver => s.State == VipState.Initialize ? Listen(p, s, TransitionCause.FaultOver, ref effects) : s,
-            RedundancyEventKind.Fault => Leave(s, TransitionCause.Fault, ref effects),
-            RedundancyEventKind.LinkDown => Leave(s, TransitionCause.LinkDown, ref effects),
-            RedundancyEventKind.Shutdown => Close(p, s, ref effects),
-            RedundancyEventKind.EffectFailed => Fail(s, ref effects),
+            RedundancyEventKind.Startup => s.State == VipState.Initialize ? JoinElection(p, s, TransitionCause.Startup, ref effects) : s,
+            RedundancyEventKind.LinkUp => s.State == VipState.Initialize ? JoinElection(p, s, TransitionCause.LinkUp, ref effects) : s,
+            RedundancyEventKind.FaultOver => s.State == VipState.Initialize ? JoinElection(p, s, TransitionCause.FaultOver, ref effects) : s,
+            RedundancyEventKind.Fault => LeaveElection(s, TransitionCause.Fault, ref effects),
+            RedundancyEventKind.LinkDown => LeaveElection(s, TransitionCause.LinkDown, ref effects),
+            RedundancyEventKind.Shutdown => OnShutdown(p, s, ref effects),
+            RedundancyEventKind.EffectFailed => OnEffectFailed(s, ref effects),
             RedundancyEventKind.PriorityChanged => ChangePriority(p, s, e, ref effects),
             RedundancyEventKind.ParametersChanged => ChangeParameters(p, s, ref effects),
-            RedundancyEventKind.AdvertReceived when s.State == VipState.Backup => BackupRules.Hear(p, s, e, ref effects),
-            RedundancyEventKind.AdvertReceived when s.State == VipState.Master => MasterRules.Hear(p, s, e, ref effects),
-            RedundancyEventKind.MasterSuspected when s.State == VipState.Backup => BackupRules.Suspect(s, SuspicionWait, ref effects),
-            RedundancyEventKind.MasterEnded when s.State == VipState.Backup => BackupRules.Suspect(s, SuspicionWait + VrrpTimers.Skew(s.Priority, SuccessionInterval), ref effects),
-            RedundancyEventKind.AddressAnswered when s.State == VipState.Backup => BackupRules.Await(p, s, ref effects),
-            RedundancyEventKind.MasterStalled when s.State == VipState.Backup => BackupRules.Doubt(p, s, e.Interval, ref effects),
-            RedundancyEventKind.MasterBack when s.State == VipState.Backup => BackupRules.Welcome(p, s, ref effects),
-            RedundancyEventKind.RollCall when s.State == VipState.Master => MasterRules.Answer(p, s, ref effects),
-            RedundancyEventKind.MasterDead when s.State == VipState.Backup => BackupRules.Succeed(s, ref effects),
-            RedundancyEventKind.TimerFired => Fire(p, s, e, ref effects),
+            RedundancyEventKind.AdvertReceived when s.State == VipState.Backup => BackupState.OnAdvert(p, s, e, ref effects),
+            RedundancyEventKind.AdvertReceived when s.State == VipState.Master => MasterState.OnAdvert(p, s, e, ref effects),
+            RedundancyEventKind.MasterSuspected when s.State == VipState.Backup => BackupState.ProbeMaster(s, MasterProbeTimeout, ref effects),
+            RedundancyEventKind.MasterEnded when s.State == VipState.Backup => BackupState.ProbeMaster(s, MasterProbeTimeout + VrrpTimers.Skew(s.Priority, SuccessionInterval), ref effects),
+            RedundancyEventKind.AddressAnswered when s.State == VipState.Backup => BackupState.OnUnknownOwner(p, s, ref effects),
+            RedundancyEventKind.MasterStalled when s.State == VipState.Backup => BackupState.AdjustMasterDownTimer(p, s, e.Interval, ref effects),
+            RedundancyEventKind.MasterBack when s.State == VipState.Backup => BackupState.OnMasterAlive(p, s, ref effects),
+            RedundancyEventKind.RollCall when s.State == VipState.Master => MasterState.OnAdvertRequested(p, s, ref effects),
+            RedundancyEventKind.MasterDead when s.State == VipState.Backup => BackupState.OnMasterDead(s, ref effects),
+            RedundancyEventKind.TimerFired => OnTimer(p, s, e, ref effects),
             _ => s,
         };
     }
 
-    /// <summary>Section 6.4.1: an owner of the addresses is Master at once. Addresses left by a former run of the process go.</summary>
-    private static RedundancyState Listen(in RedundancyParameters p, in RedundancyState s, TransitionCause cause, ref EffectList effects)
+    /// <summary>
+    /// Section 6.4.1: the address owner becomes Master immediately. Other nodes remove addresses left by a previous run of the process.
+    /// </summary>
+    private static RedundancyState JoinElection(in RedundancyParameters p, in RedundancyState s, TransitionCause cause, ref EffectList effects)
     {
         effects.Add(StopTimers);
-        if (s.Priority == OwnerPriority)
+        if (s.Priority == AddressOwnerPriority)
         {
             effects.Add(SendAdvert, s.Priority);
-            return MasterRules.Reign(p, s, cause, ref effects);
+            return MasterState.BecomeMaster(p, s, cause, ref effects);
         }
 
         effects.Add(RemoveAddresses);
@@ -107,7 +116,7 @@ public static class RedundancyMachine
         return RedundancyState.Initial(s.Priority, p.Interval) with { State = VipState.Backup, Failures = s.Failures, Cause = cause };
     }
 
-    private static RedundancyState Leave(in RedundancyState s, TransitionCause cause, ref EffectList effects)
+    private static RedundancyState LeaveElection(in RedundancyState s, TransitionCause cause, ref EffectList effects)
     {
         if (s.State == VipState.Master)
         {
@@ -119,76 +128,77 @@ public static class RedundancyMachine
         return RedundancyState.Initial(s.Priority, s.MasterAdverInterval) with { Failures = s.Failures, Cause = cause };
     }
 
-    private static RedundancyState Close(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    private static RedundancyState OnShutdown(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
         if (s.State != VipState.Master || s.Leaving)
-            return Leave(s, TransitionCause.Shutdown, ref effects);
-        effects.Start(RedundancyTimer.Handover, Math.Min(2 * p.Interval, LongestHandover));
-        return MasterRules.Advertise(p, s with { Priority = LeavingPriority, Leaving = true }, ref effects);
+            return LeaveElection(s, TransitionCause.Shutdown, ref effects);
+        effects.Start(RedundancyTimer.Handover, Math.Min(2 * p.Interval, MaxHandoverTime));
+        return MasterState.Advertise(p, s with { Priority = LeavingPriority, Leaving = true }, ref effects);
     }
 
-    private static RedundancyState Fail(in RedundancyState s, ref EffectList effects)
+    private static RedundancyState OnEffectFailed(in RedundancyState s, ref EffectList effects)
     {
         if (s.State != VipState.Master)
             return s;
         if (s.Leaving)
-            return Leave(s, TransitionCause.Shutdown, ref effects);
-        var next = Leave(s, TransitionCause.AddressFailed, ref effects);
-        effects.Start(RedundancyTimer.Retry, Math.Min(ShortestRetry << Math.Min(s.Failures, 5), LongestRetry));
+            return LeaveElection(s, TransitionCause.Shutdown, ref effects);
+        var next = LeaveElection(s, TransitionCause.AddressFailed, ref effects);
+        effects.Start(RedundancyTimer.Retry, Math.Min(MinRetryDelay << Math.Min(s.Failures, 5), MaxRetryDelay));
         return next with { Failures = s.Failures + 1 };
     }
 
     /// <summary>
-    /// A changed plan acts at once: a raised Backup preempts after Skew_Time, whatever the preempt delay, as both sides are prepared for it now;
-    /// a lowered Master stays Master and lets the others know, so that a better Backup takes the address from it while it still answers.
+    /// A changed plan takes effect immediately. A promoted Backup preempts after Skew_Time and ignores the preempt delay, because both
+    /// sides are prepared now. A demoted Master stays Master and advertises its new priority, so a better Backup takes over while it still
+    /// serves.
     /// </summary>
     private static RedundancyState ChangePriority(in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e, ref EffectList effects)
     {
         if (s.Priority == e.Priority && !s.Leaving)
             return s;
         var isPromoted = e.IsPlanned && e.Priority > s.Priority;
-        var next = s with { Priority = e.Priority, Leaving = false, DelayOver = s.DelayOver || isPromoted };
+        var next = s with { Priority = e.Priority, Leaving = false, IsPreemptDelayOver = s.IsPreemptDelayOver || isPromoted };
         if (s.Leaving)
             effects.Stop(RedundancyTimer.Handover);
         if (s.State == VipState.Master)
-            return MasterRules.Advertise(p, next, ref effects);
-        if (s.State == VipState.Initialize || s.Haste == Haste.Released)
+            return MasterState.Advertise(p, next, ref effects);
+        if (s.State == VipState.Initialize || s.FastTakeoverReason == FastTakeoverReason.Released)
             return next;
         if (s.Master.IsNone)
-            return isPromoted ? BackupRules.StepForward(p, next, ref effects) : next;
+            return isPromoted ? BackupState.OnPromotedWithoutMaster(p, next, ref effects) : next;
         if (Preempts(p, next) && IsMasterLower(p, next))
-            return BackupRules.Challenge(p, next, ref effects);
-        return s.Haste == Haste.Preempting || s.DelayRuns ? BackupRules.Follow(p, next, ref effects) : next;
+            return BackupState.BeginPreemption(p, next, ref effects);
+        return s.FastTakeoverReason == FastTakeoverReason.Preempting || s.IsPreemptDelayRunning ? BackupState.FollowMaster(p, next, ref effects) : next;
     }
 
     private static RedundancyState ChangeParameters(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
         if (s.State == VipState.Master)
-            return MasterRules.Advertise(p, s, ref effects);
+            return MasterState.Advertise(p, s, ref effects);
         var next = s.Master.IsNone ? s with { MasterAdverInterval = p.Interval } : s;
-        return s.State == VipState.Backup ? BackupRules.Follow(p, next, ref effects) : next;
+        return s.State == VipState.Backup ? BackupState.FollowMaster(p, next, ref effects) : next;
     }
 
-    private static RedundancyState Fire(in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e, ref EffectList effects) => (s.State, e.Timer) switch
+    private static RedundancyState OnTimer(in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e, ref EffectList effects) => (s.State, e.Timer) switch
     {
-        (VipState.Initialize, RedundancyTimer.Retry) => Listen(p, s, TransitionCause.Retry, ref effects),
-        (VipState.Backup, RedundancyTimer.MasterDown) => BackupRules.MasterDown(p, s, e.Lateness, ref effects),
-        (VipState.Backup, RedundancyTimer.PreemptDelay) => BackupRules.DelayOver(p, s, ref effects),
-        (VipState.Master, RedundancyTimer.Advert) => MasterRules.Repeat(p, s with { Failures = 0 }, ref effects),
-        (VipState.Master, RedundancyTimer.GarpRound) => MasterRules.Round(p, s, ref effects),
-        (VipState.Master, RedundancyTimer.GarpBurst) => MasterRules.Burst(p, s, ref effects),
-        (VipState.Master, RedundancyTimer.GarpRefresh) => MasterRules.Refresh(p, s, ref effects),
-        (VipState.Master, RedundancyTimer.Verify) => MasterRules.Verify(s, ref effects),
-        (VipState.Master, RedundancyTimer.Claim) => MasterRules.Defend(p, s, ref effects),
-        (VipState.Master, RedundancyTimer.Handover) => Leave(s, TransitionCause.Shutdown, ref effects),
+        (VipState.Initialize, RedundancyTimer.Retry) => JoinElection(p, s, TransitionCause.Retry, ref effects),
+        (VipState.Backup, RedundancyTimer.MasterDown) => BackupState.OnMasterDownTimer(p, s, e.Lateness, ref effects),
+        (VipState.Backup, RedundancyTimer.PreemptDelay) => BackupState.OnPreemptDelayElapsed(p, s, ref effects),
+        (VipState.Master, RedundancyTimer.Advert) => MasterState.SendNextAdvert(p, s with { Failures = 0 }, ref effects),
+        (VipState.Master, RedundancyTimer.GarpRound) => MasterState.SendGarpRound(p, s, ref effects),
+        (VipState.Master, RedundancyTimer.GarpBurst) => MasterState.StartSecondGarpBurst(p, s, ref effects),
+        (VipState.Master, RedundancyTimer.GarpRefresh) => MasterState.RefreshGarp(p, s, ref effects),
+        (VipState.Master, RedundancyTimer.Verify) => MasterState.VerifyNeighbours(s, ref effects),
+        (VipState.Master, RedundancyTimer.Claim) => MasterState.OnAddressConflict(p, s, ref effects),
+        (VipState.Master, RedundancyTimer.Handover) => LeaveElection(s, TransitionCause.Shutdown, ref effects),
         _ => s,
     };
 
-    /// <summary>Above 0 if the sender of an advert ranks higher than this node; 0 if equal.</summary>
-    internal static int Rank(in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e) =>
+    /// <summary>Returns a positive value if the advert's sender outranks this node, and 0 for a tie.</summary>
+    internal static int CompareRank(in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e) =>
         p.Election.Compare(e.Priority, e.Interval, s.Priority, p.Interval);
 
-    internal static bool Preempts(in RedundancyParameters p, in RedundancyState s) => p.Preempt || s.Priority == OwnerPriority;
+    internal static bool Preempts(in RedundancyParameters p, in RedundancyState s) => p.Preempt || s.Priority == AddressOwnerPriority;
 
     internal static bool IsMasterLower(in RedundancyParameters p, in RedundancyState s) =>
         p.Election.Compare(s.MasterPriority, s.MasterAdverInterval, s.Priority, p.Interval) < 0;

@@ -2,7 +2,7 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy;
 
-/// <summary>What both versions have in common.</summary>
+/// <summary>The election logic common to both VRRP versions.</summary>
 internal abstract class VrrpElection : Election
 {
     public override long AdvertInterval(byte priority, long interval) => interval;
@@ -12,7 +12,9 @@ internal abstract class VrrpElection : Election
     public override bool YieldsTie(WireAddress other, WireAddress own) => other.CompareTo(own) >= 0;
 }
 
-/// <summary>RFC 3768 section 6.1: Skew_Time is a part of a second whatever the interval, and the interval is the same on all nodes.</summary>
+/// <summary>
+/// RFC 3768 section 6.1: Skew_Time is a fraction of a second regardless of the interval, and all nodes use the same interval.
+/// </summary>
 internal sealed class Vrrp2Election : VrrpElection
 {
     private const long MicrosecondsPerSecond = 1_000_000;

@@ -3,27 +3,30 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Tracking;
 
-/// <summary>Looks at one script, process or file, start to start at its interval, and tells what follows. Runs on the thread pool, one look at a time.</summary>
+/// <summary>
+/// Polls one script, process or file and reports the effect. The interval is measured from start to start. Runs on the thread pool, one
+/// probe at a time.
+/// </summary>
 internal sealed class Tracker : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly TrackSettings _track;
-    private readonly Func<CancellationToken, Task<TrackReading>> _look;
+    private readonly Func<CancellationToken, Task<TrackReading>> _probe;
     private readonly TimeProvider _time;
-    private readonly Action<TrackEffect, string> _told;
-    private readonly CheckSettings _counting;
+    private readonly Action<TrackEffect, string> _onResult;
+    private readonly CheckSettings _thresholds;
     private HealthCounter _counter;
 
-    /// <param name="told">Takes the effect and what was seen, after every look that says something.</param>
-    public Tracker(TrackSettings track, Func<CancellationToken, Task<TrackReading>> look, TimeProvider time, Action<TrackEffect, string> told)
+    /// <param name="onResult">Receives the effect and a description after every probe that has a result.</param>
+    public Tracker(TrackSettings track, Func<CancellationToken, Task<TrackReading>> probe, TimeProvider time, Action<TrackEffect, string> onResult)
     {
-        (_track, _look, _time, _told) = (track, look, time, told);
-        _counting = new CheckSettings(new TcpProbeSettings(), default, default, default, default, track.Rise, track.Fall);
+        (_track, _probe, _time, _onResult) = (track, probe, time, onResult);
+        _thresholds = new CheckSettings(new TcpProbeSettings(), default, default, default, default, track.Rise, track.Fall);
         _counter = track.InitFail ? new HealthCounter(HealthState.Down, 0) : HealthCounter.Initial;
         _ = Task.Run(RunAsync);
     }
 
-    /// <summary>Ends the looks; one under way is cancelled and tells nothing more.</summary>
+    /// <summary>Stops polling. A running probe is cancelled and reports nothing.</summary>
     public void Dispose() => _stop.Cancel();
 
     private async Task RunAsync()
@@ -33,10 +36,10 @@ internal sealed class Tracker : IDisposable
             while (true)
             {
                 var start = _time.GetTimestamp();
-                var reading = await LookAsync().ConfigureAwait(false);
+                var reading = await ProbeAsync().ConfigureAwait(false);
                 _stop.Token.ThrowIfCancellationRequested();
                 if (reading is { } seen)
-                    Judge(seen);
+                    Evaluate(seen);
                 var rest = _track.Interval - _time.GetElapsedTime(start);
                 await Task.Delay(rest > TimeSpan.Zero ? rest : TimeSpan.Zero, _time, _stop.Token).ConfigureAwait(false);
             }
@@ -47,12 +50,12 @@ internal sealed class Tracker : IDisposable
         }
     }
 
-    /// <returns>Null if the system did not let it look, as without a free descriptor: that says nothing of the target.</returns>
-    private async Task<TrackReading?> LookAsync()
+    /// <returns>Null if the probe could not run, for example for lack of a file descriptor. That is not a failure of the target.</returns>
+    private async Task<TrackReading?> ProbeAsync()
     {
         try
         {
-            return await _look(_stop.Token).ConfigureAwait(false);
+            return await _probe(_stop.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -60,16 +63,16 @@ internal sealed class Tracker : IDisposable
         }
     }
 
-    private void Judge(TrackReading reading)
+    private void Evaluate(TrackReading reading)
     {
         if (_track.Target is FileTarget)
         {
             if (reading.Number is { } number)
-                _told(TrackEffect.Of(_track, number), reading.Detail);
+                _onResult(TrackEffect.Of(_track, number), reading.Detail);
             return;
         }
 
-        _counter = _counter.After(reading.Passed != _track.Reverse, _counting);
-        _told(TrackEffect.Of(_track, _counter.IsUsable), reading.Detail);
+        _counter = _counter.After(reading.Passed != _track.Reverse, _thresholds);
+        _onResult(TrackEffect.Of(_track, _counter.IsUsable), reading.Detail);
     }
 }

@@ -1,13 +1,13 @@
 namespace HaActors.Net.Wire;
 
 /// <summary>
-/// What a machine says of itself by ARP or a neighbour advertisement: that an address is at its hardware address. Every ARP frame says so
-/// of its sender (RFC 826), but for probes, which have none (RFC 5227 section 1.1). Reading allocates nothing.
+/// A host's statement, by ARP or neighbour advertisement, that an IP address is at its MAC address. Every ARP frame makes this claim for
+/// its sender (RFC 826), except probes, which have no sender address (RFC 5227 section 1.1). Reading does not allocate.
 /// </summary>
-/// <param name="AnswerTo">Whom it answers; default: it was not asked.</param>
-public readonly record struct AddressClaim(WireAddress Address, MacAddress Mac, WireAddress AnswerTo)
+/// <param name="ReplyTo">The address that the frame replies to; default if it is unsolicited.</param>
+public readonly record struct AddressClaim(WireAddress Address, MacAddress Mac, WireAddress ReplyTo)
 {
-    /// <summary>Whether the frame is of a kind that can make a claim, whatever it says.</summary>
+    /// <summary>Whether the frame's type can carry a claim, regardless of its content.</summary>
     public static bool IsCandidate(ReadOnlySpan<byte> frame) => EthernetHeader.TryRead(frame, out var ethernet) && (ethernet.EtherType == EthernetHeader.Arp
         || (ethernet.EtherType == EthernetHeader.Ipv6 && frame.Length > NextHeaderOffset && frame[NextHeaderOffset] == NeighbourAdvert.Icmp6));
 

@@ -6,10 +6,12 @@ namespace HaActors.Net.Wire;
 /// </summary>
 public readonly ref struct AdvertPacket
 {
-    /// <summary>Sent always, and of a multicast advert demanded: RFC 9568 sections 5.1.1.3 and 5.1.2.3; CARP_DFLTTL in FreeBSD's netinet/ip_carp.h.</summary>
+    /// <summary>
+    /// Always sent, and required of multicast adverts: RFC 9568 sections 5.1.1.3 and 5.1.2.3; CARP_DFLTTL in FreeBSD's netinet/ip_carp.h.
+    /// </summary>
     public const byte FullTimeToLive = 255;
 
-    private const byte FirstMulticast = 224;    // of IPv4, RFC 5771 section 2; what lies above is no unicast address either
+    private const byte FirstMulticast = 224;    // IPv4, RFC 5771 section 2; higher values are not unicast either
     private const byte MulticastV6 = 0xff;      // RFC 4291 section 2.7
 
     public WireAddress Source { get; private init; }
@@ -19,19 +21,19 @@ public readonly ref struct AdvertPacket
     /// <summary>TTL, or hop limit of IPv6.</summary>
     public byte TimeToLive { get; private init; }
 
-    /// <summary>What follows the IP header; a view of the frame.</summary>
+    /// <summary>The IP payload; a view of the frame.</summary>
     public ReadOnlySpan<byte> Message { get; private init; }
 
-    /// <summary>To the group of its family.</summary>
+    /// <summary>True if the destination is the advert group of its family.</summary>
     public bool IsMulticast => Destination == AdvertPath.GroupOf(Source);
 
-    /// <summary>Where the message begins in a frame that we write, bytes.</summary>
+    /// <summary>The byte offset of the message in a frame that we write.</summary>
     public static int MessageOffset(WireAddress source) => EthernetHeader.Size + (source.IsV4 ? Ipv4Header.Size : Ipv6Header.Size);
 
     /// <summary>
-    /// Writes the headers. A unicast frame has no hardware destination: who sends it leaves the Ethernet header to the system.
+    /// Writes the headers. A unicast frame gets no destination MAC address, because the kernel builds its Ethernet header.
     /// </summary>
-    /// <returns>Where the message goes.</returns>
+    /// <returns>The space for the message.</returns>
     public static Span<byte> Write(Span<byte> frame, in AdvertPath path, byte typeOfService, int messageLength)
     {
         var isV4 = path.Source.IsV4;
@@ -46,10 +48,10 @@ public readonly ref struct AdvertPacket
     }
 
     /// <summary>
-    /// Reads the headers by the rules of RFC 9568 section 7.1; CARP's are the same. Whether a unicast advert is wanted, is for this
-    /// node, and has come no further than allowed is for the receiver to check.
+    /// Reads and validates the headers (RFC 9568 section 7.1; CARP's rules are the same). For a unicast advert, the caller must check that
+    /// unicast is configured, and check the destination and TTL.
     /// </summary>
-    /// <returns><see cref="DropReason.None"/> if they are good.</returns>
+    /// <returns><see cref="DropReason.None"/> if the headers are valid.</returns>
     public static DropReason TryRead(ReadOnlySpan<byte> frame, out AdvertPacket packet)
     {
         packet = default;
@@ -89,7 +91,7 @@ public readonly ref struct AdvertPacket
         return DropReason.None;
     }
 
-    /// <summary>Extension headers are not looked behind: no router of these protocols sends any.</summary>
+    /// <summary>Does not parse extension headers, because no router of these protocols sends any.</summary>
     private static DropReason TryReadV6(ReadOnlySpan<byte> data, out AdvertPacket packet)
     {
         packet = default;

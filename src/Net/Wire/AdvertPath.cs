@@ -1,9 +1,9 @@
 namespace HaActors.Net.Wire;
 
-/// <summary>From whom to whom an advert goes.</summary>
-/// <param name="SourceMac">The node's own hardware address.</param>
-/// <param name="Source">The node's own address; with IPv6 and multicast the link-local one (RFC 9568 section 5.1.2.1).</param>
-/// <param name="Destination">Of the same family: the group, or a unicast peer.</param>
+/// <summary>The source and destination of an advert.</summary>
+/// <param name="SourceMac">The node's own MAC address.</param>
+/// <param name="Source">The node's own address; for IPv6 multicast, the link-local one (RFC 9568 section 5.1.2.1).</param>
+/// <param name="Destination">The multicast group or a unicast peer, in the same family.</param>
 public readonly record struct AdvertPath(MacAddress SourceMac, WireAddress Source, WireAddress Destination)
 {
     /// <summary>224.0.0.18, RFC 9568 section 5.1.1.2; FreeBSD's netinet/ip_carp.h has the same for CARP.</summary>

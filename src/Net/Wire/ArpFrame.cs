@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Wire;
 
 /// <summary>
-/// An ARP frame for IPv4 over Ethernet (RFC 826). Linux and most others renew an entry at once on a gratuitous request;
-/// some old gear only on the reply form, so both are sent.
+/// An ARP frame for IPv4 over Ethernet (RFC 826). Linux and most other systems update an entry immediately on a gratuitous request. Some
+/// old devices do so only on a reply, so both are sent.
 /// </summary>
 /// <param name="Operation"><see cref="Request"/> or <see cref="Reply"/>.</param>
 /// <param name="SenderIp">Host order.</param>
@@ -32,19 +32,19 @@ public readonly record struct ArpFrame(
     public bool IsGratuitous => SenderIp == TargetIp;
 
     /// <summary>
-    /// Writes a broadcast frame that announces the address. Target hardware address: broadcast in the request, as keepalived
-    /// sends it; the sender's own in the reply, the form that Linux (net/ipv4/arp.c arp_is_garp) takes for gratuitous.
+    /// Writes a gratuitous ARP frame. In a request the target hardware address is broadcast, as in keepalived. In a reply it is the
+    /// sender's own, which Linux recognizes as gratuitous (arp_is_garp in net/ipv4/arp.c).
     /// </summary>
-    /// <param name="to">One machine that it is for; default: everyone.</param>
+    /// <param name="to">A single destination; default for broadcast.</param>
     /// <returns>Length of the frame.</returns>
     public static int WriteGratuitous(Span<byte> frame, ushort operation, MacAddress mac, uint address, MacAddress to = default) => Write(
         frame,
         to == default ? MacAddress.Broadcast : to,
         new ArpFrame(operation, mac, address, operation == Request ? MacAddress.Broadcast : mac, address));
 
-    /// <summary>Writes a question to one machine, which learns the sender's hardware address from it (RFC 826, "Packet Reception").</summary>
+    /// <summary>Writes an ARP request to one host, which learns the sender's MAC address from it (RFC 826, "Packet Reception").</summary>
     /// <returns>Length of the frame.</returns>
-    public static int WriteQuestion(Span<byte> frame, MacAddress mac, uint address, MacAddress to, uint target) =>
+    public static int WriteRequest(Span<byte> frame, MacAddress mac, uint address, MacAddress to, uint target) =>
         Write(frame, to, new ArpFrame(Request, mac, address, default, target));
 
     private static int Write(Span<byte> frame, MacAddress to, in ArpFrame content)
@@ -61,7 +61,7 @@ public readonly record struct ArpFrame(
         return FrameSize;
     }
 
-    /// <summary>Reads a frame; false if it is not whole or not ARP for IPv4 over Ethernet.</summary>
+    /// <summary>Reads a frame; false if it is truncated or not ARP for IPv4 over Ethernet.</summary>
     public static bool TryRead(ReadOnlySpan<byte> frame, out ArpFrame result)
     {
         result = default;

@@ -38,11 +38,12 @@ public readonly ref struct CarpAdvert
     /// <summary>1/256 seconds on top of <see cref="AdvBase"/>, 0-255.</summary>
     public byte AdvSkew { get; private init; }
 
-    /// <summary>OpenBSD's demotion counter (carp_demote); 0 from everyone else, who calls the byte carp_pad1.</summary>
+    /// <summary>OpenBSD's demotion counter (carp_demote). Other implementations call the byte carp_pad1 and send 0.</summary>
     public byte Demotion { get; private init; }
 
     /// <summary>
-    /// Number that the digest makes hard to guess. Nobody checks it for replays: ucarp begins each advert with a fresh random one until it hears another node.
+    /// A number that makes the digest hard to guess. It is not checked for replays: ucarp uses a new random one for each advert until it
+    /// receives an advert from another node.
     /// </summary>
     public ulong Counter { get; private init; }
 
@@ -51,7 +52,7 @@ public readonly ref struct CarpAdvert
     /// <summary>HMAC-SHA1, 20 bytes; a view of the frame.</summary>
     public ReadOnlySpan<byte> Digest { get; private init; }
 
-    /// <summary>The sender gives the address up.</summary>
+    /// <summary>True if the sender releases the address.</summary>
     public bool IsBowOut => AdvBase == BowOut && AdvSkew == BowOut;
 
     /// <summary>
@@ -81,10 +82,9 @@ public readonly ref struct CarpAdvert
     }
 
     /// <summary>
-    /// Reads a message. Whether the vhid is open here, the sender is another node and the digest is right is for the receiver to
-    /// check.
+    /// Reads a message. The caller must check that the vhid is open, the sender is another node and the digest is correct.
     /// </summary>
-    /// <returns><see cref="DropReason.None"/> if all else is good.</returns>
+    /// <returns><see cref="DropReason.None"/> if the message is otherwise valid.</returns>
     public static DropReason TryRead(scoped in AdvertPacket packet, out CarpAdvert advert)
     {
         advert = default;

@@ -1,12 +1,12 @@
 namespace HaActors.Net.Wire;
 
-/// <summary>Why a received frame changed nothing; one value per rule. The names are the keys of the operators' counters.</summary>
+/// <summary>Why a received frame was dropped. The names are the keys of the counters shown to operators.</summary>
 public enum DropReason
 {
     /// <summary>Accepted.</summary>
     None,
 
-    /// <summary>Ends before its headers say, or within them.</summary>
+    /// <summary>The frame is shorter than its headers, or than the length that they specify.</summary>
     ShortFrame,
 
     /// <summary>EtherType or IP version is neither IPv4's nor IPv6's.</summary>
@@ -18,7 +18,7 @@ public enum DropReason
     /// <summary>IP header checksum is wrong.</summary>
     BadIpChecksum,
 
-    /// <summary>A fragment; an advert fits one frame.</summary>
+    /// <summary>An IP fragment. An advert always fits in one frame.</summary>
     Fragment,
 
     /// <summary>IP protocol is not 112.</summary>
@@ -47,13 +47,13 @@ public enum DropReason
     /// <summary>Payload length is not 8 + 4 per IPv4 or 16 per IPv6 address, and 8 more with VRRP version 2.</summary>
     BadLength,
 
-    /// <summary>Address count is 0; RFC 9568 section 5.2.5 asks for one at least.</summary>
+    /// <summary>Address count is 0; RFC 9568 section 5.2.5 requires at least one.</summary>
     NoAddresses,
 
-    /// <summary>Checksum of the message is wrong; VRRP's with the pseudo header and without it.</summary>
+    /// <summary>The message checksum is wrong (for VRRP, both with and without the pseudo header).</summary>
     BadChecksum,
 
-    /// <summary>Max Advertise Interval is 0, from which no timer can be made.</summary>
+    /// <summary>Max Advertise Interval is 0, which is unusable for a timer.</summary>
     BadInterval,
 
     /// <summary>Source is the receiving node's own address: a loop, or a second node with the same address.</summary>
@@ -62,21 +62,23 @@ public enum DropReason
     /// <summary>No open VIP has this virtual router id on this interface.</summary>
     UnknownVrid,
 
-    /// <summary>The VIP with this id has unicast peers, and the sender is none of them (keepalived's check_unicast_src).</summary>
+    /// <summary>The VIP with this ID has unicast peers, and the sender is not one of them (keepalived's check_unicast_src).</summary>
     UnknownPeer,
 
-    /// <summary>The VIP with this id speaks another protocol.</summary>
+    /// <summary>The VIP with this ID uses a different protocol.</summary>
     OtherProtocol,
 
-    /// <summary>The sender has another password, or with CARP other addresses.</summary>
+    /// <summary>The sender has a different password or, with CARP, different addresses.</summary>
     BadAuthentication,
 
     /// <summary>VRRP version 2: the sender's interval is not ours (RFC 3768 section 7.1).</summary>
     OtherInterval,
 
-    /// <summary>VRRP: none of the sender's addresses is the VIP's, so that somebody else uses its id (RFC 9568 section 7.1).</summary>
+    /// <summary>
+    /// VRRP: none of the advertised addresses belongs to the VIP, so another router uses the same ID (RFC 9568 section 7.1).
+    /// </summary>
     OtherAddresses,
 
-    /// <summary>The redundancy thread was too far behind to take the frame.</summary>
+    /// <summary>The frame queue of the redundancy thread was full.</summary>
     QueueFull,
 }

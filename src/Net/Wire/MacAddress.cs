@@ -22,7 +22,7 @@ public readonly record struct MacAddress(ulong Value)
     /// <summary>33:33:00:00:00:01: group ff02::1, all nodes.</summary>
     public static readonly MacAddress AllNodes = new(0x3333_0000_0001);
 
-    /// <summary>That of an IPv6 group, by the mapping of RFC 2464 section 7.</summary>
+    /// <summary>The MAC address of an IPv6 multicast group (RFC 2464 section 7).</summary>
     public static MacAddress OfGroup(WireAddress group)
     {
         Span<byte> bytes = stackalloc byte[WireAddress.V6Size];
@@ -31,8 +31,8 @@ public readonly record struct MacAddress(ulong Value)
     }
 
     /// <summary>
-    /// That of a virtual router: 00-00-5e-00-01-ID, of VRRP over IPv6 00-00-5e-00-02-ID (RFC 9568 section 7.3). CARP has the former in both
-    /// families (FreeBSD netinet/ip_carp.c).
+    /// The MAC address of a virtual router: 00-00-5e-00-01-ID, or 00-00-5e-00-02-ID for VRRP over IPv6 (RFC 9568 section 7.3). CARP uses
+    /// the first form for both families (FreeBSD netinet/ip_carp.c).
     /// </summary>
     public static MacAddress OfRouter(byte id, bool v6) => new((v6 ? 0x0000_5e00_0200ul : 0x0000_5e00_0100ul) | id);
 

@@ -3,17 +3,17 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Wire;
 
 /// <summary>
-/// A neighbour advertisement (RFC 4861 section 4.4) in one Ethernet frame: what gratuitous ARP is to IPv4. Reading and writing
-/// allocate nothing.
+/// A neighbour advertisement (RFC 4861 section 4.4) in one Ethernet frame, the IPv6 counterpart of gratuitous ARP. Reading and writing do
+/// not allocate.
 /// </summary>
-/// <param name="Target">The address that is advertised.</param>
-/// <param name="Mac">Where it is: the target link-layer address option; if that is missing, the sender of the frame.</param>
+/// <param name="Target">The advertised address.</param>
+/// <param name="Mac">The target link-layer address option or, if that is missing, the frame's source.</param>
 /// <param name="IsRouter">The sender forwards packets.</param>
-/// <param name="IsSolicited">Somebody has asked.</param>
-/// <param name="IsOverride">Replaces what is known already.</param>
+/// <param name="IsSolicited">It is a reply to a solicitation.</param>
+/// <param name="IsOverride">It replaces an existing cache entry.</param>
 public readonly record struct NeighbourAdvert(WireAddress Target, MacAddress Mac, bool IsRouter, bool IsSolicited, bool IsOverride)
 {
-    /// <summary>Whom it was sent to.</summary>
+    /// <summary>The destination IP address.</summary>
     public WireAddress Destination { get; init; }
 
     /// <summary>Length of a frame that we write, bytes.</summary>
@@ -39,11 +39,11 @@ public readonly record struct NeighbourAdvert(WireAddress Target, MacAddress Mac
     private const byte OverrideFlag = 0x20;
 
     /// <summary>
-    /// Writes an unsolicited one to all nodes, from the address itself, with the override flag (RFC 4861 section 7.2.6), as keepalived
-    /// sends it.
+    /// Writes an unsolicited advertisement to all nodes, from the address itself and with the override flag (RFC 4861 section 7.2.6), as
+    /// keepalived does.
     /// </summary>
-    /// <param name="router">Whether this node forwards: hosts drop a default router that says it does not (section 7.2.5).</param>
-    /// <param name="to">One machine that it is for (RFC 6085: a multicast packet in a unicast frame); default: everyone.</param>
+    /// <param name="router">Whether this node forwards. Hosts drop a default router that clears this flag (section 7.2.5).</param>
+    /// <param name="to">A single destination (RFC 6085: a multicast packet in a unicast frame); default for all nodes.</param>
     /// <returns>Length of the frame.</returns>
     public static int WriteUnsolicited(Span<byte> frame, MacAddress mac, WireAddress address, bool router, MacAddress to = default) => Write(
         frame,
@@ -53,17 +53,17 @@ public readonly record struct NeighbourAdvert(WireAddress Target, MacAddress Mac
         address);
 
     /// <summary>
-    /// Writes a neighbour solicitation to one machine, which learns the sender's hardware address from it (RFC 4861 section 7.2.3) and
-    /// answers there.
+    /// Writes a neighbour solicitation to one host, which learns the sender's MAC address from it (RFC 4861 section 7.2.3) and replies to
+    /// that address.
     /// </summary>
     /// <returns>Length of the frame.</returns>
-    public static int WriteQuestion(Span<byte> frame, MacAddress mac, WireAddress address, MacAddress to, WireAddress target) => Write(
+    public static int WriteUnicastSolicitation(Span<byte> frame, MacAddress mac, WireAddress address, MacAddress to, WireAddress target) => Write(
         frame, new EthernetHeader(to, mac, EthernetHeader.Ipv6), (address, target), (SolicitationType, 0, SourceLinkLayerAddress), target);
 
-    /// <summary>Writes a neighbour solicitation to whoever has an address; nobody learns anything else from it.</summary>
-    /// <param name="address">One of the sender's own.</param>
+    /// <summary>Writes a neighbour solicitation for any owner of the target address. It changes no other cache entries.</summary>
+    /// <param name="address">One of the sender's own addresses.</param>
     /// <returns>Length of the frame.</returns>
-    public static int WriteSearch(Span<byte> frame, MacAddress mac, WireAddress address, WireAddress target)
+    public static int WriteMulticastSolicitation(Span<byte> frame, MacAddress mac, WireAddress address, WireAddress target)
     {
         var group = target.SolicitedNodeGroup;
         return Write(frame, new EthernetHeader(MacAddress.OfGroup(group), mac, EthernetHeader.Ipv6), (address, group), (SolicitationType, 0, SourceLinkLayerAddress), target);
@@ -87,7 +87,7 @@ public readonly record struct NeighbourAdvert(WireAddress Target, MacAddress Mac
         return FrameSize;
     }
 
-    /// <summary>Reads a frame by the rules of RFC 4861 section 7.1.2; false if it is not a good neighbour advertisement.</summary>
+    /// <summary>Reads and validates a frame (RFC 4861 section 7.1.2); false if it is not a valid neighbour advertisement.</summary>
     public static bool TryRead(ReadOnlySpan<byte> frame, out NeighbourAdvert result)
     {
         result = default;
@@ -114,7 +114,7 @@ public readonly record struct NeighbourAdvert(WireAddress Target, MacAddress Mac
         return true;
     }
 
-    /// <summary>Goes through the options; false if one of them has no length or ends after the message.</summary>
+    /// <summary>Parses the options; false if one has zero length or extends past the message.</summary>
     private static bool TryFindMac(ReadOnlySpan<byte> options, MacAddress sender, out MacAddress mac)
     {
         mac = sender;

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace HaActors.Net.Wire;
 
-/// <summary>The four bytes that a switch or a sender puts before the EtherType (IEEE 802.1Q): a priority and the VLAN that the frame is of.</summary>
+/// <summary>The four-byte IEEE 802.1Q tag before the EtherType, which holds a priority and a VLAN ID.</summary>
 public static class VlanTag
 {
     /// <summary>Length on the wire, bytes.</summary>
@@ -12,15 +12,14 @@ public static class VlanTag
     private const ushort Service = 0x88a8;      // ETH_P_8021AD
     private const int VlanId = 0x0fff;
 
-    // Behind the two hardware addresses.
+    // After the two MAC addresses.
     private const int Offset = 2 * MacAddress.Size;
 
     /// <summary>
-    /// Takes the tag off a frame that has one for its priority only, VLAN 0, as the kernel does before it hands the packet to IP. A frame without a
-    /// tag stays as it is.
+    /// Removes a priority-only tag (VLAN 0), as the kernel does before it passes the packet to IP. An untagged frame is not changed.
     /// </summary>
-    /// <param name="untagged">Room for the frame without its tag.</param>
-    /// <returns>False if the frame is of a VLAN, and so not for the interface itself.</returns>
+    /// <param name="untagged">A buffer for the frame without its tag.</param>
+    /// <returns>False if the frame belongs to a VLAN and is therefore not for the interface itself.</returns>
     public static bool TryRemove(ref ReadOnlySpan<byte> frame, Span<byte> untagged)
     {
         if (frame.Length < Offset + Size || BinaryPrimitives.ReadUInt16BigEndian(frame[Offset..]) is not (Customer or Service))

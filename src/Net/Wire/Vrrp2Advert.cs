@@ -8,7 +8,7 @@ namespace HaActors.Net.Wire;
 /// </summary>
 public readonly ref struct Vrrp2Advert
 {
-    /// <summary>Authentication data at the end, bytes; always there.</summary>
+    /// <summary>The size in bytes of the trailing authentication data, which is always present.</summary>
     public const int AuthenticationSize = 8;
 
     private const byte Version = 2;
@@ -39,7 +39,7 @@ public readonly ref struct Vrrp2Advert
     /// <summary>Whether a message begins like VRRP version 2; CARP's does too, see <see cref="CarpAdvert.IsCarp"/>.</summary>
     public static bool IsVrrp2(ReadOnlySpan<byte> message) => VrrpMessage.HasVersion(message, Version);
 
-    /// <summary>Length of a whole frame that carries so many addresses.</summary>
+    /// <summary>The length of a frame with the given number of addresses.</summary>
     public static int FrameSize(int addresses) => EthernetHeader.Size + Ipv4Header.Size + VrrpMessage.HeaderSize + 4 * addresses + AuthenticationSize;
 
     /// <summary>Writes a whole frame.</summary>
@@ -64,10 +64,10 @@ public readonly ref struct Vrrp2Advert
     }
 
     /// <summary>
-    /// Reads a message by the rules of RFC 3768 section 7.1. Whether the vrid is open here with this interval and password and
-    /// the sender is another node is for the receiver to check.
+    /// Reads and validates a message (RFC 3768 section 7.1). The caller must check that the VRID is open with the same interval and
+    /// password, and that the sender is another node.
     /// </summary>
-    /// <returns><see cref="DropReason.None"/> if all else is good.</returns>
+    /// <returns><see cref="DropReason.None"/> if the message is otherwise valid.</returns>
     public static DropReason TryRead(scoped in AdvertPacket packet, out Vrrp2Advert advert)
     {
         advert = default;

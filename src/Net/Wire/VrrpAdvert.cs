@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace HaActors.Net.Wire;
 
-/// <summary>Over what the checksum of a VRRPv3 advert for IPv4 is computed; implementations disagree. With IPv6 they do not.</summary>
+/// <summary>The data covered by the checksum of a VRRPv3 advert. Implementations disagree for IPv4, but not for IPv6.</summary>
 public enum VrrpChecksum
 {
     /// <summary>IPv4 pseudo header and message: RFC 5798 as read by keepalived, FRR and tcpdump. Our default.</summary>
@@ -31,10 +31,10 @@ public readonly ref struct VrrpAdvert
 
     public WireAddress Source { get; private init; }
 
-    /// <summary>The virtual addresses in network order, four or sixteen bytes each as the source has; a view of the frame.</summary>
+    /// <summary>The virtual addresses in network order, in the family of the source address; a view of the frame.</summary>
     public ReadOnlySpan<byte> Addresses { get; private init; }
 
-    /// <summary>Length of a whole frame from a source that carries so many addresses.</summary>
+    /// <summary>The length of a frame with the given source and number of addresses.</summary>
     public static int FrameSize(WireAddress source, int addresses) =>
         AdvertPacket.MessageOffset(source) + VrrpMessage.HeaderSize + source.Size * addresses;
 
@@ -60,10 +60,10 @@ public readonly ref struct VrrpAdvert
     }
 
     /// <summary>
-    /// Reads a frame by the rules of RFC 9568 section 7.1. Whether the vrid is open here and the sender is another node is
-    /// for the receiver to check. With IPv4 both kinds of checksum are accepted.
+    /// Reads and validates a frame (RFC 9568 section 7.1). The caller must check that the VRID is open and the sender is another node. For
+    /// IPv4 both kinds of checksum are accepted.
     /// </summary>
-    /// <returns><see cref="DropReason.None"/> if the advert is good.</returns>
+    /// <returns><see cref="DropReason.None"/> if the advert is valid.</returns>
     public static DropReason TryRead(ReadOnlySpan<byte> frame, out VrrpAdvert advert)
     {
         advert = default;

@@ -8,7 +8,7 @@ namespace HaActors.Net.Wire;
 /// </summary>
 internal static class VrrpMessage
 {
-    /// <summary>What stands before the addresses, bytes.</summary>
+    /// <summary>The number of bytes before the addresses.</summary>
     public const int HeaderSize = 8;
 
     private const byte AdvertisementType = 1;
@@ -35,8 +35,8 @@ internal static class VrrpMessage
         return message;
     }
 
-    /// <summary>Completes the message by its checksum.</summary>
-    /// <param name="sum">Of the message and what else counts.</param>
+    /// <summary>Writes the checksum.</summary>
+    /// <param name="sum">The sum over the message and any pseudo header.</param>
     /// <returns>Length of the frame.</returns>
     public static int End(Span<byte> message, in AdvertPath path, uint sum)
     {
@@ -44,7 +44,7 @@ internal static class VrrpMessage
         return AdvertPacket.MessageOffset(path.Source) + message.Length;
     }
 
-    /// <summary>The rules that both versions have, but for the checksum.</summary>
+    /// <summary>Validates the rules common to both versions, except the checksum.</summary>
     public static DropReason Check(scoped in AdvertPacket packet, byte version, int trailer)
     {
         var message = packet.Message;

@@ -5,8 +5,8 @@ using System.Net.Sockets;
 namespace HaActors.Net.Wire;
 
 /// <summary>
-/// An IPv4 or IPv6 address as a number, the form that the wire code and the machines compare: allocates nothing and sorts as the
-/// bytes on the wire do, IPv4 before all but the first IPv6 addresses. The default value is no address.
+/// An IPv4 or IPv6 address as a number, for the wire code and the state machines. It does not allocate and sorts in wire byte order, with
+/// IPv4 before all but the lowest IPv6 addresses. The default value means no address.
 /// </summary>
 public readonly record struct WireAddress : IComparable<WireAddress>
 {
@@ -16,16 +16,17 @@ public readonly record struct WireAddress : IComparable<WireAddress>
     /// <summary>Length of an IPv6 address, bytes.</summary>
     public const int V6Size = 16;
 
-    // IPv4 stands as RFC 4291 section 2.5.5.2 maps it, ::ffff:a.b.c.d, a form that no packet carries.
+    // IPv4 is stored in the mapped form ::ffff:a.b.c.d (RFC 4291 section 2.5.5.2), which no packet carries.
     private const ulong MappedPrefix = 0xffff;
     private const uint LinkLocalPrefix = 0xfe80 >> 6;   // fe80::/10, RFC 4291 section 2.4
 
     // ff02::1:ff00:0/104 and the last three bytes of the address.
-    private const ulong GroupOfLink = 0xff02ul << 48;
+    private const ulong LinkScopeMulticastPrefix = 0xff02ul << 48;
     private const ulong SolicitedNodePrefix = 0x1_ff00_0000;
     private const ulong SolicitedNodeBits = 0xff_ffff;
 
-    // No method that touches a UInt128 is compiled ahead of time: the redundancy thread would compile its own when the first node is lost.
+    // Not a UInt128: methods that use one are not compiled ahead of time, so the redundancy thread would have to JIT-compile them at the
+    // first node failure.
     private readonly ulong _high;
     private readonly ulong _low;
 
@@ -38,11 +39,11 @@ public readonly record struct WireAddress : IComparable<WireAddress>
 
     public bool IsV6 => !IsV4 && !IsNone;
 
-    /// <summary>IPv6, and good on its own link only.</summary>
+    /// <summary>True for an IPv6 link-local address.</summary>
     public bool IsLinkLocal => _high >> 54 == LinkLocalPrefix;
 
-    /// <summary>The group in which the owner of an IPv6 address hears who asks for it (RFC 4291 section 2.7.1).</summary>
-    public WireAddress SolicitedNodeGroup => new(GroupOfLink, SolicitedNodePrefix | (_low & SolicitedNodeBits));
+    /// <summary>The multicast group that receives neighbour solicitations for this IPv6 address (RFC 4291 section 2.7.1).</summary>
+    public WireAddress SolicitedNodeGroup => new(LinkScopeMulticastPrefix, SolicitedNodePrefix | (_low & SolicitedNodeBits));
 
     /// <summary>Length of the address on the wire, bytes.</summary>
     public int Size => IsV4 ? V4Size : V6Size;
@@ -67,7 +68,7 @@ public readonly record struct WireAddress : IComparable<WireAddress>
         ? BinaryPrimitives.ReadUInt32BigEndian(bytes)
         : new WireAddress(BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[sizeof(ulong)..]));
 
-    /// <summary>Writes <see cref="Size"/> bytes and returns how many these are.</summary>
+    /// <summary>Writes <see cref="Size"/> bytes and returns that count.</summary>
     public int Write(Span<byte> bytes)
     {
         if (IsV4)
@@ -81,7 +82,7 @@ public readonly record struct WireAddress : IComparable<WireAddress>
         return V6Size;
     }
 
-    /// <summary>Allocates; for words to operators.</summary>
+    /// <summary>Allocates; intended for messages to operators.</summary>
     public IPAddress ToIPAddress()
     {
         Span<byte> bytes = stackalloc byte[V6Size];

@@ -1,13 +1,13 @@
 namespace HaActors.Pbm.Terminal;
 
-/// <summary>The terminal that answers go to. A file or a program gets them as the node wrote them instead.</summary>
-/// <param name="Width">Columns.</param>
+/// <summary>The terminal that output is formatted for. Redirected output is written as the node sent it.</summary>
+/// <param name="Width">In columns.</param>
 /// <param name="HasColours">See https://no-color.org.</param>
 internal sealed record Screen(int Width, int Height, bool HasColours)
 {
     private const string Escape = "\u001b[";
 
-    /// <summary>Null: the output is no terminal.</summary>
+    /// <summary>Returns null if the output is not a terminal.</summary>
     public static Screen? OfConsole() => Console.IsOutputRedirected
         ? null
         : new Screen(
@@ -15,11 +15,11 @@ internal sealed record Screen(int Width, int Height, bool HasColours)
             Math.Max(Console.WindowHeight, 10),
             string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR")) && Environment.GetEnvironmentVariable("TERM") is not (null or "dumb"));
 
-    /// <summary>An answer of a node: tables fit the screen, other texts stay as they are.</summary>
-    public string Show(string answer) => TextTable.Read(answer) is { } table ? TableLayout.Fit(table, this, DateTimeOffset.UtcNow) : answer;
+    /// <summary>Formats a node's reply. Tables are fitted to the screen; other text is unchanged.</summary>
+    public string Show(string reply) => TextTable.Read(reply) is { } table ? TableLayout.Fit(table, this, DateTimeOffset.UtcNow) : reply;
 
-    /// <summary>Text in the colour of what it says, as HAProxy's page has them: red for what is down, green for what is well.</summary>
-    /// <param name="padded">The same with the blanks around it.</param>
+    /// <summary>Colours a state as HAProxy's stats page does: red for down, green for healthy.</summary>
+    /// <param name="padded">The same text with its padding.</param>
     public string Coloured(string text, string padded) => !HasColours ? padded : text switch
     {
         "down" or "unreachable" or "silent" or "failed" or "bad" => Paint(31, padded),
@@ -30,8 +30,8 @@ internal sealed record Screen(int Width, int Height, bool HasColours)
 
     public string Bold(string text) => HasColours ? Paint(1, text) : text;
 
-    /// <summary>For the row that keys are about.</summary>
-    public string Chosen(string text) => HasColours ? Paint(7, text) : text;
+    /// <summary>Highlights the selected row.</summary>
+    public string Highlight(string text) => HasColours ? Paint(7, text) : text;
 
     private static string Paint(int code, string text) => $"{Escape}{code}m{text}{Escape}0m";
 }

@@ -2,7 +2,10 @@ using System.Globalization;
 
 namespace HaActors.Pbm.Terminal;
 
-/// <summary>Fits a table into a terminal: ages instead of times, then no empty columns, then cells of several lines, then fewer columns.</summary>
+/// <summary>
+/// Fits a table to a terminal. Shows ages instead of timestamps and then, as needed, drops empty columns, wraps cells and drops more
+/// columns.
+/// </summary>
 internal static class TableLayout
 {
     private const string Gap = "  ";
@@ -10,20 +13,20 @@ internal static class TableLayout
     public static string Fit(TextTable table, Screen screen, DateTimeOffset now)
     {
         List<string[]> columns = [.. table.Head.Select((name, i) => (string[])[name, .. table.Rows.Select(row => IsTime(name) ? Age(row[i], now) : row[i])])];
-        if (Needed(columns, Natural) > screen.Width)
+        if (TotalWidth(columns, NaturalWidth) > screen.Width)
             columns.RemoveAll(column => column.Length > 1 && column.Skip(1).All(cell => cell is "-" or "" or "0" or "0.0" or "no"));
-        var left = new Stack<string>();
-        while (columns.Count > 1 && Needed(columns, Least) > screen.Width)
+        var omitted = new Stack<string>();
+        while (columns.Count > 1 && TotalWidth(columns, MinWidth) > screen.Width)
         {
-            left.Push(columns[^1][0]);
+            omitted.Push(columns[^1][0]);
             columns.RemoveAt(columns.Count - 1);
         }
 
         var text = Write(columns, Widths(columns, screen.Width), screen);
-        return left.Count == 0 ? text : $"{text}\nLeft out: {string.Join(", ", left)}. -o json has them.";
+        return omitted.Count == 0 ? text : $"{text}\nLeft out: {string.Join(", ", omitted)}. -o json has them.";
     }
 
-    /// <summary>How long ago a time was, in its largest unit; what is no time stays.</summary>
+    /// <summary>Formats a timestamp as an age in its largest unit. Other text is returned unchanged.</summary>
     public static string Age(string text, DateTimeOffset now)
     {
         if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
@@ -38,20 +41,20 @@ internal static class TableLayout
 
     private static bool IsTime(string column) => column.EndsWith("since", StringComparison.OrdinalIgnoreCase);
 
-    private static int Needed(List<string[]> columns, Func<string[], int> width) => columns.Sum(width) + (Gap.Length * (columns.Count - 1));
+    private static int TotalWidth(List<string[]> columns, Func<string[], int> width) => columns.Sum(width) + (Gap.Length * (columns.Count - 1));
 
-    private static int Natural(string[] column) => column.Max(cell => cell.Length);
+    private static int NaturalWidth(string[] column) => column.Max(cell => cell.Length);
 
     /// <summary>Lines break between words only.</summary>
-    private static int Least(string[] column) => column.Max(cell => cell.Split(' ').Max(word => word.Length));
+    private static int MinWidth(string[] column) => column.Max(cell => cell.Split(' ').Max(word => word.Length));
 
-    /// <summary>What is too much is taken from the widest columns.</summary>
+    /// <summary>Shrinks the widest columns until the table fits.</summary>
     private static int[] Widths(List<string[]> columns, int width)
     {
-        var widths = columns.Select(Natural).ToArray();
-        for (var excess = Needed(columns, Natural) - width; excess > 0; excess--)
+        var widths = columns.Select(NaturalWidth).ToArray();
+        for (var excess = TotalWidth(columns, NaturalWidth) - width; excess > 0; excess--)
         {
-            var widest = Enumerable.Range(0, widths.Length).Where(i => widths[i] > Least(columns[i])).DefaultIfEmpty(-1).MaxBy(i => i < 0 ? 0 : widths[i]);
+            var widest = Enumerable.Range(0, widths.Length).Where(i => widths[i] > MinWidth(columns[i])).DefaultIfEmpty(-1).MaxBy(i => i < 0 ? 0 : widths[i]);
             if (widest < 0)
                 break;
             widths[widest]--;
@@ -64,7 +67,7 @@ internal static class TableLayout
     {
         var lines = new List<string>();
         var wrapped = columns.Select((column, i) => column.Select(cell => Wrap(cell, widths[i])).ToArray()).ToArray();
-        // Lines broken between words leave room.
+        // Recompute the widths, because wrapping at word boundaries can leave unused space.
         widths = [.. wrapped.Select(column => column.Max(cell => cell.Max(line => line.Length)))];
         for (var row = 0; row < columns[0].Length; row++)
         {

@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Pbm.Terminal;
 
-/// <summary>A table as nodes write it: a line of names without blanks, and cells that begin below them.</summary>
+/// <summary>A table in a node's text format: a header of names without spaces, and cells aligned below them.</summary>
 internal sealed partial record TextTable(string[] Head, IReadOnlyList<string[]> Rows)
 {
-    /// <returns>Null: the text is something else.</returns>
+    /// <returns>Null if the text is not a table.</returns>
     public static TextTable? Read(string text)
     {
         var lines = text.Split('\n');
-        if (lines.Length < 2 || !Names().IsMatch(lines[0]))
+        if (lines.Length < 2 || !HeaderLine().IsMatch(lines[0]))
             return null;
         var starts = Regex.Matches(lines[0], @"\S+").Select(name => name.Index).ToArray();
         if (lines.Skip(1).Any(line => starts.Any(start => start > 0 && start <= line.Length && line[start - 1] != ' ')))
@@ -22,5 +22,5 @@ internal sealed partial record TextTable(string[] Head, IReadOnlyList<string[]> 
     private static string Between(string line, int start, int end) => start >= line.Length ? "" : line[start..Math.Min(end, line.Length)];
 
     [GeneratedRegex(@"^\S+( {2,}\S+)+$")]
-    private static partial Regex Names();
+    private static partial Regex HeaderLine();
 }

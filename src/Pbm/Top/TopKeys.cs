@@ -2,22 +2,22 @@ using System.Globalization;
 
 namespace HaActors.Pbm.Top;
 
-/// <summary>What the keys of <c>pbm top</c> do; those for servers are HATop's.</summary>
+/// <summary>The key bindings of <c>pbm top</c>. The server keys match HATop's.</summary>
 internal static class TopKeys
 {
     public const string Help =
         "1-3 Tab: view   arrows, Page: row   F4 weight as configured  F5 -10  F6 -1  F7 +1  F8 +10   F9 ready  F10 maint  d drain   q quit";
 
-    /// <summary>Moves the mark or turns to another view.</summary>
-    /// <returns>False: the key is for something else.</returns>
-    public static bool Move(TopState state, ConsoleKeyInfo key, int page)
+    /// <summary>Moves the selection or switches the view.</summary>
+    /// <returns>False if the key is not a navigation key.</returns>
+    public static bool TryNavigate(TopState state, ConsoleKeyInfo key, int page)
     {
         var number = key.KeyChar - '1';
         if (key.Key == ConsoleKey.Tab)
             number = (Array.IndexOf(TopView.All, state.View) + 1) % TopView.All.Length;
         if (number >= 0 && number < TopView.All.Length)
         {
-            state.Turn(TopView.All[number]);
+            state.SwitchView(TopView.All[number]);
             return true;
         }
 
@@ -36,11 +36,11 @@ internal static class TopKeys
         return rows is not null;
     }
 
-    /// <summary>The command that a key stands for, about the chosen server.</summary>
-    /// <returns>Empty: none.</returns>
-    public static string[] OrderOf(TopState state, ConsoleKeyInfo key)
+    /// <summary>The command that a key runs on the selected server.</summary>
+    /// <returns>Empty if there is none.</returns>
+    public static string[] CommandFor(TopState state, ConsoleKeyInfo key)
     {
-        if (state.View.Palette != "lb" || state.ChosenRow is not { } row)
+        if (state.View.Palette != "lb" || state.SelectedRow is not { } row)
             return [];
         var change = key.Key switch
         {
@@ -56,7 +56,7 @@ internal static class TopKeys
         };
         return change.Length == 0 ? [] : ["lb", "set-server", "-backend", row["backend"], "-server", row["server"], .. change];
 
-        string[] Weight(int more) =>
-            ["-weight", $"{Math.Clamp(int.Parse(row["weight"], CultureInfo.InvariantCulture) + more, 0, 256)}"];
+        string[] Weight(int delta) =>
+            ["-weight", $"{Math.Clamp(int.Parse(row["weight"], CultureInfo.InvariantCulture) + delta, 0, 256)}"];
     }
 }

@@ -1,12 +1,12 @@
 namespace HaActors.Pbm.Top;
 
-/// <summary>What <c>pbm top</c> can show, by the key of its number.</summary>
-/// <param name="Palette">That shows it.</param>
-/// <param name="Columns">In their order; of those that a node lacks nothing is shown.</param>
-/// <param name="Names">The columns that name a row.</param>
+/// <summary>A view of <c>pbm top</c>, selected by its number key.</summary>
+/// <param name="Palette">The palette that provides its table.</param>
+/// <param name="Columns">In display order. Columns that the node does not provide are hidden.</param>
+/// <param name="Names">The columns that identify a row.</param>
 internal sealed record TopView(string Title, string Palette, string[] Columns, string[] Names)
 {
-    /// <summary>Counted here, from one look to the next.</summary>
+    /// <summary>Computed by the client from consecutive refreshes.</summary>
     public const string Rate = "rate";
 
     public static readonly TopView[] All =

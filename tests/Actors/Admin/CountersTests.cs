@@ -14,8 +14,8 @@ public sealed class CountersTests : ActorTest
 {
     private Props CountersProps => CountersActor.Props(Services.Tally, Services.Redundancy, DataPlane);
 
-    private static readonly Address Here = new("akka.tcp", "ha", "10.77.0.11", 4053);
-    private static readonly Address There = new("akka.tcp", "ha", "10.77.0.12", 4053);
+    private static readonly Address LocalAddress = new("akka.tcp", "ha", "10.77.0.11", 4053);
+    private static readonly Address RemoteAddress = new("akka.tcp", "ha", "10.77.0.12", 4053);
 
     [Fact]
     public async Task Adverts_and_the_reasons_of_dropped_ones_are_shown()
@@ -48,17 +48,17 @@ public sealed class CountersTests : ActorTest
     }
 
     [Fact]
-    public async Task Connections_that_came_to_nothing_are_counted_by_cause_and_side()
+    public async Task Failed_connections_are_counted_by_cause_and_direction()
     {
-        // Without the check of this class's own system: exceptions cannot be serialized, and these events never leave their node.
+        // Uses a system without the serialization check: exceptions cannot be serialized, and these events never leave their node.
         var system = ActorSystem.Create("plain", ConfigurationFactory.ParseString("akka { loglevel = ERROR, stdout-loglevel = ERROR }"));
         var counters = system.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);
 
         foreach (var cause in new[] { "no greeting within 15 s: 10.77.0.66", "no greeting within 15 s: 10.77.0.67" })
-            system.EventStream.Publish(new AssociationErrorEvent(new InvalidOperationException(cause), Here, There, true, LogLevel.WarningLevel));
+            system.EventStream.Publish(new AssociationErrorEvent(new InvalidOperationException(cause), LocalAddress, RemoteAddress, true, LogLevel.WarningLevel));
 
-        system.EventStream.Publish(new AssociationErrorEvent(new InvalidOperationException("Connection refused"), Here, There, false, LogLevel.WarningLevel));
+        system.EventStream.Publish(new AssociationErrorEvent(new InvalidOperationException("Connection refused"), LocalAddress, RemoteAddress, false, LogLevel.WarningLevel));
 
         await RowsAsync(counters, rows => rows.Contains(new("connections", "refused", "no greeting within 15 s", 2)));
         await RowsAsync(counters, rows => rows.Contains(new("connections", "failed", "Connection refused", 1)));
@@ -66,7 +66,7 @@ public sealed class CountersTests : ActorTest
     }
 
     [Fact]
-    public async Task Messages_that_nobody_can_read_are_counted_by_manifest()
+    public async Task Unreadable_messages_are_counted_by_manifest()
     {
         var counters = System.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);
@@ -80,7 +80,7 @@ public sealed class CountersTests : ActorTest
     }
 
     [Fact]
-    public async Task Messages_that_reach_nobody_are_counted_by_type()
+    public async Task Dead_letters_are_counted_by_type()
     {
         var counters = System.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);
@@ -91,7 +91,7 @@ public sealed class CountersTests : ActorTest
     }
 
     [Fact]
-    public async Task What_the_engine_complains_about_is_counted_and_what_the_product_does_is_not()
+    public async Task Akka_errors_are_counted_and_product_warnings_are_not()
     {
         var counters = System.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);
@@ -108,28 +108,28 @@ public sealed class CountersTests : ActorTest
     [InlineData("Association with remote system akka.tcp://ha@h2:4053 has failed", "Association with remote system")]
     [InlineData("not this remoting's magic: 0x47455420", "not this remoting's magic")]
     [InlineData("Disassociated", "Disassociated")]
-    public void Causes_are_told_apart_without_their_details(string cause, string kind) => Assert.Equal(kind, CountersActor.KindOf(cause));
+    public void Causes_are_classified_without_their_details(string cause, string kind) => Assert.Equal(kind, CountersActor.KindOf(cause));
 
     [Fact]
     public void Number_of_reasons_is_limited()
     {
-        var tally = new Tally();
-        for (var i = 0; i < Tally.MostCounters + 50; i++)
-            tally.Count("messages", "unreadable", $"X{i}");
+        var tally = new EventTally();
+        for (var i = 0; i < EventTally.MaxCounters + 50; i++)
+            tally.Increment("messages", "unreadable", $"X{i}");
 
-        tally.Count("messages", "unreadable", "X0");
-        Assert.Equal(Tally.MostCounters + 1, tally.Read().Length);
-        Assert.Contains(("messages", "unreadable", Tally.Other, 50L), tally.Read());
+        tally.Increment("messages", "unreadable", "X0");
+        Assert.Equal(EventTally.MaxCounters + 1, tally.Read().Length);
+        Assert.Contains(("messages", "unreadable", EventTally.Other, 50L), tally.Read());
         Assert.Contains(("messages", "unreadable", "X0", 2L), tally.Read());
     }
 
-    /// <summary>Asks until the answer is as it should be: what is published takes its way through a mailbox.</summary>
+    /// <summary>Polls until the condition holds, because published events pass through a mailbox.</summary>
     private static async Task<ImmutableArray<AdminMessages.CounterRow>> RowsAsync(IActorRef counters, Func<ImmutableArray<AdminMessages.CounterRow>, bool> condition)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(TestTimeout);
         while (true)
         {
-            var rows = (await counters.Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance, Patience)).Rows;
+            var rows = (await counters.Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance, TestTimeout)).Rows;
             if (condition(rows))
                 return rows;
 

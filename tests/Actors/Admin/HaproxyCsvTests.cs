@@ -10,10 +10,10 @@ namespace HaActors.Actors.Tests.Admin;
 
 public sealed class HaproxyCsvTests
 {
-    private readonly HandClock _clock = new();
+    private readonly ManualClock _clock = new();
 
     [Fact]
-    public void Every_frontend_server_and_backend_is_a_line_under_haproxys_names()
+    public void Every_frontend_server_and_backend_has_a_line_with_haproxy_columns()
     {
         var counters = new DataPlaneCounters(
             [new FrontendCounters("www", 2, 9, 0, 100, 200) { MostSessions = 5, IsOpen = true }],
@@ -33,7 +33,7 @@ public sealed class HaproxyCsvTests
         Assert.All(lines[1..5], line => Assert.Equal(lines[0].Count(c => c == ','), line.Count(c => c == ',')));
     }
 
-    /// <summary>As stats_fill_sv_stats and stats_fill_be_stats of HAProxy (src/stats.c) say it.</summary>
+    /// <summary>Follows stats_fill_sv_stats and stats_fill_be_stats in HAProxy (src/stats.c).</summary>
     [Theory]
     [InlineData(HealthState.Up, AdminState.Ready, 100, "UP", "UP")]
     [InlineData(HealthState.GoingDown, AdminState.Ready, 100, "UP", "UP")]
@@ -44,7 +44,7 @@ public sealed class HaproxyCsvTests
     [InlineData(HealthState.Down, AdminState.Drain, 100, "DOWN", "DOWN")]
     [InlineData(HealthState.Up, AdminState.Maint, 100, "MAINT", "DOWN")]
     [InlineData(HealthState.Up, AdminState.Ready, 0, "UP", "DOWN")]
-    public void Status_is_haproxys_word_and_a_backend_is_up_while_a_server_takes_sessions(
+    public void Status_matches_haproxy_and_a_backend_is_up_while_a_server_accepts_sessions(
         HealthState state, AdminState admin, int weight, string server, string backend)
     {
         var tables = new Dictionary<string, HealthMessages.BackendChanged>
@@ -60,10 +60,10 @@ public sealed class HaproxyCsvTests
     }
 
     [Fact]
-    public void Checks_and_history_of_a_server_are_told_as_haproxy_does()
+    public void Server_check_and_history_columns_match_haproxy()
     {
         var went = ServerHistory.After(ServerHistory.After(null, true, _clock), false, _clock);
-        _clock.Pass(TimeSpan.FromSeconds(7));
+        _clock.Advance(TimeSpan.FromSeconds(7));
         var failed = new ProbeResult(ProbeCode.L7STS, "HTTP/1.1 503 Busy, or \"ill\"", TimeSpan.FromMilliseconds(12));
         var table = new HealthMessages.BackendChanged("app", true, [Server("s1", HealthState.Down) with { Last = failed, History = went, FailedChecks = 3 }]) { History = went };
 
@@ -82,7 +82,7 @@ public sealed class HaproxyCsvTests
     [InlineData("h2: L4OK", "L4OK")]
     [InlineData("h2: L7STS HTTP/1.1 503 Busy", "L7STS")]
     [InlineData("", "INI")]
-    public void Node_that_leaves_the_probes_to_others_has_their_verdict(string detail, string code)
+    public void Node_that_does_not_probe_shows_the_check_status_of_its_peers(string detail, string code)
     {
         var table = new HealthMessages.BackendChanged("app", false, [Server("s1", HealthState.Up) with { Last = new ProbeResult(ProbeCode.Unknown, detail, TimeSpan.Zero) }]);
         Assert.Equal(code, HaproxyLines.Of(Samples.Settings("h1", []), new DataPlaneCounters([], []), Tables(table), _clock).Single(line => line.Of("svname") == "s1").Of("check_status"));

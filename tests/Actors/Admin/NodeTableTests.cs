@@ -13,11 +13,11 @@ public sealed class NodeTableTests
     [Fact]
     public void Lateness_of_each_redundancy_thread_is_in_the_nodes_report_and_all_tables()
     {
-        var picture = Pictures.Of(2);
+        var snapshot = Snapshots.Of(2);
         var counters = new RedundancyCounters(0, 0, ImmutableSortedDictionary<string, long>.Empty, TimeSpan.FromMilliseconds(312.34), 7);
-        var report = LocalFacts.Initial(Samples.Settings("h2", Samples.Vips(1))).Report(1, 2, Plan.None, picture.View, counters);
+        var report = LocalNodeState.Initial(Samples.Settings("h2", Samples.Vips(1))).Report(1, 2, Plan.None, snapshot.View, counters);
 
-        var rows = ClusterTables.Nodes(Samples.Settings("h1", Samples.Vips(1)), picture.With(report), TimeProvider.System).Rows;
+        var rows = ClusterTables.Nodes(Samples.Settings("h1", Samples.Vips(1)), snapshot.With(report), TimeProvider.System).Rows;
 
         Assert.Equal([("h1", 0, 0), ("h2", 7, 312.3)], rows.Select(row => (row.Name, row.LateWakeUps, row.WorstLateMs)));
     }
@@ -25,30 +25,30 @@ public sealed class NodeTableTests
     [Fact]
     public void Dead_node_keeps_its_counters_and_has_no_sessions()
     {
-        var picture = Pictures.Of(2).Reporting("h2", report => report with { Load = new ClusterMessages.NodeLoad(7, 100, 200, [], []) });
-        picture = picture.With(picture.Absent.Saying("h2", "127.77.0.12:1", false, DateTimeOffset.UnixEpoch.AddDays(1)));
-        var row = Row(picture.With(picture.View with { Nodes = picture.View.Nodes.Remove("h2") }), "h2");
+        var snapshot = Snapshots.Of(2).Reporting("h2", report => report with { Load = new ClusterMessages.NodeLoad(7, 100, 200, [], []) });
+        snapshot = snapshot.With(snapshot.Absent.WithLocalEntry("h2", "127.77.0.12:1", false, DateTimeOffset.UnixEpoch.AddDays(1)));
+        var row = Row(snapshot.With(snapshot.View with { Nodes = snapshot.View.Nodes.Remove("h2") }), "h2");
 
         Assert.Equal(("down", "1970-01-02T00:00:00.000Z"), (row.Status, row.DownSince));
         Assert.Equal((0, 100, 200), (row.Sessions, row.BytesIn, row.BytesOut));
     }
 
     [Fact]
-    public void Seed_that_nobody_has_seen_is_down_by_its_address()
+    public void Seed_that_never_joined_is_listed_as_down_by_address()
     {
-        var row = Row(Pictures.Of(2), "127.77.0.13:1");
+        var row = Row(Snapshots.Of(2), "127.77.0.13:1");
         Assert.Equal(("127.77.0.13:1", "down", ""), (row.Address, row.Status, row.DownSince));
 
-        var left = Pictures.Of(2).With(AbsenceTable.Empty.Saying("h3", "127.77.0.13:1", true, DateTimeOffset.UnixEpoch));
+        var left = Snapshots.Of(2).With(AbsenceTable.Empty.WithLocalEntry("h3", "127.77.0.13:1", true, DateTimeOffset.UnixEpoch));
         Assert.Equal(["h1", "h2"], Rows(left).Select(row => row.Name));
     }
 
     [Fact]
-    public void Node_without_a_cluster_knows_of_nobody_who_is_down() =>
-        Assert.Equal("joining", Assert.Single(Rows(ClusterPicture.Empty(Pictures.Of(2).View.Self))).Status);
+    public void Node_without_a_cluster_lists_only_itself_as_joining() =>
+        Assert.Equal("joining", Assert.Single(Rows(ClusterSnapshot.Empty(Snapshots.Of(2).View.Self))).Status);
 
-    private static AdminMessages.NodeRow Row(ClusterPicture picture, string node) => Rows(picture).Single(row => row.Name == node);
+    private static AdminMessages.NodeRow Row(ClusterSnapshot snapshot, string node) => Rows(snapshot).Single(row => row.Name == node);
 
-    private static ImmutableArray<AdminMessages.NodeRow> Rows(ClusterPicture picture) => ClusterTables.Nodes(
-        Samples.Settings("h1", []) with { Seeds = ["127.77.0.11:1", "127.77.0.13:1"] }, picture, TimeProvider.System).Rows;
+    private static ImmutableArray<AdminMessages.NodeRow> Rows(ClusterSnapshot snapshot) => ClusterTables.Nodes(
+        Samples.Settings("h1", []) with { Seeds = ["127.77.0.11:1", "127.77.0.13:1"] }, snapshot, TimeProvider.System).Rows;
 }

@@ -29,7 +29,7 @@ public sealed class TrafficTableTests
             },
         ]);
 
-    private readonly SessionBook _book = new();
+    private readonly ClusterTrafficTotals _totals = new();
 
     [Fact]
     public void Every_frontend_server_and_backend_of_every_node_is_a_row()
@@ -56,10 +56,10 @@ public sealed class TrafficTableTests
     }
 
     [Fact]
-    public void No_count_falls_when_a_node_dies_or_starts_anew()
+    public void Totals_do_not_decrease_when_a_node_dies_or_restarts()
     {
         Report("h2", began: 1, Counters);
-        _book.Close("h2");
+        _totals.ClearSessions("h2");
         var dead = Rows()[0];
         Assert.Equal((0, 0, 9, 100, 8, 6), (dead.Sessions, dead.Rate, dead.Total, dead.BytesIn, dead.Requests, dead.Answers2xx));
 
@@ -84,9 +84,9 @@ public sealed class TrafficTableTests
                                                                     let read = counters.Servers.FirstOrDefault(server => server.Server == name)
                                                                     select new TrafficMessages.ServerTraffic(name, read?.Sessions ?? 0, read?.Total ?? 0)]);
         foreach (var (backend, entries) in new TrafficEntries().Of([servers], counters))
-            _book.Take(new ClusterMessages.TrafficReport(node, began, 1, backend, TrafficEntries.WorthTelling(backend, [.. entries])) { Began = began });
+            _totals.Merge(new ClusterMessages.TrafficReport(node, began, 1, backend, TrafficEntries.WithoutUnusedServers(backend, [.. entries])) { Began = began });
     }
 
     private ImmutableArray<AdminMessages.TrafficRow> Rows(bool withServers = true) => TrafficTables.Traffic(
-        Samples.Settings("h1", []), new TrafficMessages.ClusterTraffic([.. _book.Reports], _book.Before) { CountsBefore = _book.CountsBefore }, withServers).Rows;
+        Samples.Settings("h1", []), new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before) { CountsBefore = _totals.CountsBefore }, withServers).Rows;
 }

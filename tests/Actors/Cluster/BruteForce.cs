@@ -4,8 +4,8 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Tests.Cluster;
 
 /// <summary>
-/// Tries every placement of a small world. Its rules are written down anew here, from the design, so that an error of the planner
-/// is not an error of the test.
+/// Tries every placement of a small cluster. The rules are reimplemented from the design, so that the test does not share the planner's
+/// bugs.
 /// </summary>
 internal sealed class BruteForce(PlannerInput input)
 {
@@ -24,10 +24,10 @@ internal sealed class BruteForce(PlannerInput input)
     /// <summary>The score of a placement of the owners.</summary>
     public Score OwnersScore(IReadOnlyDictionary<string, string> owners) => Rate(
         owners,
-        HeirOf,
+        SuccessorOf,
         vip => Last(vip, 0));
 
-    /// <summary>The best score of all runners-up of what one node owns, as if it were dead.</summary>
+    /// <summary>The best score over all choices of runners-up for one node's VIPs, assuming that the node is dead.</summary>
     public Score BestOfRunnersUp(IReadOnlyDictionary<string, string> owners, string dead) => Best(
         [.. input.Vips.Where(vip => owners[vip.Name] == dead && RunnersUpAllowed(vip, dead).Count > 0)],
         vip => RunnersUpAllowed(vip, dead),
@@ -41,7 +41,10 @@ internal sealed class BruteForce(PlannerInput input)
         return rated with { Homes = homes };
     }
 
-    /// <summary>Who may be first: the holder alone where nobody preempts, a pin alone if it can serve, else the best of the eligible.</summary>
+    /// <summary>
+    /// The allowed owners: only the holder if preemption is off, only the pinned node if it can serve, otherwise the fittest eligible
+    /// nodes.
+    /// </summary>
     public List<string> OwnersAllowed(VipSettings vip)
     {
         var fittest = Fittest(vip, null);
@@ -51,13 +54,13 @@ internal sealed class BruteForce(PlannerInput input)
 
         // An operator may choose a node that has weight 0.
         return input.Nodes.FirstOrDefault(node => node.Name == input.Pins.GetValueOrDefault(vip.Name)) is { } pin
-            && (vip.Eligible.IsEmpty || vip.Eligible.Contains(pin.Name)) && Badness(pin, vip) <= 1 ? [pin.Name] : fittest;
+            && (vip.Eligible.IsEmpty || vip.Eligible.Contains(pin.Name)) && FitnessPenalty(pin, vip) <= 1 ? [pin.Name] : fittest;
     }
 
     public List<string> RunnersUpAllowed(VipSettings vip, string dead) => Fittest(vip, dead);
 
-    /// <summary>Who has the VIP without another plan: its holder, or the first of the last ranking in its stead.</summary>
-    private string? HeirOf(VipSettings vip)
+    /// <summary>The owner of the VIP if no new plan is made: its holder, or else the first fit node of the last ranking.</summary>
+    private string? SuccessorOf(VipSettings vip)
     {
         var (fittest, last) = (Fittest(vip, null), input.Last.Rankings.GetValueOrDefault(vip.Name)?.Nodes ?? []);
         var holder = input.Owners.GetValueOrDefault(vip.Name) ?? Last(vip, 0);
@@ -68,16 +71,16 @@ internal sealed class BruteForce(PlannerInput input)
     {
         var classes = input.Nodes
             .Where(node => node.Name != except && (vip.Eligible.IsEmpty || vip.Eligible.Contains(node.Name)))
-            .GroupBy(node => Badness(node, vip))
+            .GroupBy(node => FitnessPenalty(node, vip))
             .OrderBy(group => group.Key)
             .FirstOrDefault();
         return [.. classes?.Select(node => node.Name) ?? []];
     }
 
-    private static int Badness(PlannerNode node, VipSettings vip)
+    private static int FitnessPenalty(PlannerNode node, VipSettings vip)
     {
-        var ill = vip.Requires.Any(node.FailedBackends.Contains);
-        return node.Drained ? (ill ? 4 : 3) : ill ? 2 : node.Weight == 0 ? 1 : 0;
+        var unhealthy = vip.Requires.Any(node.FailedBackends.Contains);
+        return node.Drained ? (unhealthy ? 4 : 3) : unhealthy ? 2 : node.Weight == 0 ? 1 : 0;
     }
 
     private static Score Best(

@@ -7,7 +7,7 @@ namespace HaActors.Actors.Tests.Cluster;
 public sealed class FallbackRankingTests
 {
     [Fact]
-    public void Every_named_node_computes_the_same()
+    public void Every_named_node_computes_the_same_ranking()
     {
         var vips = Samples.Vips(6).Select((vip, i) => vip with { Home = $"h{(i % 3) + 1}" }).ToImmutableArray();
 
@@ -18,7 +18,7 @@ public sealed class FallbackRankingTests
     }
 
     [Fact]
-    public void Addresses_without_home_are_dealt_evenly_in_name_order()
+    public void Vips_without_a_home_are_assigned_evenly_in_name_order()
     {
         var vips = Samples.Vips(6).Select(vip => vip with { Eligible = ["h1", "h2", "h3"] }).ToImmutableArray();
 

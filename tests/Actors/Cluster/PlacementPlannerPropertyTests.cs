@@ -64,18 +64,18 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Unchanged_world_keeps_the_plan_and_its_epoch() =>
+    public void Unchanged_input_keeps_the_plan_and_its_epoch() =>
         ForSmall((input, plan) => Assert.Same(plan, PlacementPlanner.Make(input.After(plan))));
 
     [Fact]
-    public void Large_worlds_are_even_with_as_few_moves_as_arithmetic_allows() => ForLarge((input, plan) =>
+    public void Large_clusters_are_balanced_with_the_minimum_number_of_moves() => ForLarge((input, plan) =>
     {
         Assert.InRange(input.After(plan).Spread(), 0, 1);
         Assert.Equal(FewestMoves(input), input.MovesTo(plan));
     });
 
     [Fact]
-    public void Large_worlds_of_weighted_nodes_get_the_seats_of_Sainte_Lague() => ForLarge((input, _) =>
+    public void Weighted_nodes_get_their_Sainte_Lague_share() => ForLarge((input, _) =>
     {
         var random = new Random(input.Vips.Length);
         input = input with { Nodes = [.. input.Nodes.Select(node => node with { Weight = random.Next(1, 1001) })] };
@@ -98,7 +98,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Losses_in_turn_move_nothing_but_what_was_lost() => ForLarge((input, plan) =>
+    public void Successive_losses_move_only_the_vips_of_the_lost_nodes() => ForLarge((input, plan) =>
     {
         var world = input.After(plan);
         while (world.Nodes.Length > 1)
@@ -122,7 +122,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
         Assert.Equal(input.Vips.Length / input.Nodes.Length, share);
     });
 
-    // The wire does not wait for the plan: an address that a plan sends elsewhere than to the runner-up moves twice.
+    // Failover does not wait for the plan, so a VIP that is planned for any node but the runner-up moves twice.
     [Fact]
     public void Stop_of_any_node_leaves_its_addresses_to_the_runners_up() => ForLarge((input, plan) =>
     {
@@ -146,7 +146,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
             var off = PlacementPlanner.Make(stopping);
             Assert.Equal(share, stopping.MovesTo(off));
 
-            // Down, planned for again, and back.
+            // The node goes down, the cluster replans, and the node returns.
             world = stopping.After(off) with { Nodes = [.. whole.Where(other => other != node)] };
             var down = PlacementPlanner.Make(world);
             Assert.Equal(0, world.MovesTo(down));
@@ -157,9 +157,9 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
         }
     }, 40);
 
-    private void ForSmall(Action<PlannerInput, Plan> check) => For(SmallWorlds, Worlds.Small, check);
+    private void ForSmall(Action<PlannerInput, Plan> check) => For(SmallWorlds, PlannerInputs.Small, check);
 
-    private void ForLarge(Action<PlannerInput, Plan> check, int count = LargeWorlds) => For(count, Worlds.Large, check);
+    private void ForLarge(Action<PlannerInput, Plan> check, int count = LargeWorlds) => For(count, PlannerInputs.Large, check);
 
     private void For(int count, Func<Random, PlannerInput> make, Action<PlannerInput, Plan> check)
     {
@@ -181,7 +181,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     private static ImmutableDictionary<string, string> OwnersOf(Plan plan) =>
         plan.Rankings.ToImmutableDictionary(pair => pair.Key, pair => pair.Value.Nodes[0]);
 
-    // Whatever a node holds above its share must go; the larger shares go where most is held.
+    // Every VIP above a node's share must move. The larger shares go to the nodes that hold the most.
     private static int FewestMoves(PlannerInput input)
     {
         var (share, larger) = Math.DivRem(input.Vips.Length, input.Nodes.Length);

@@ -10,7 +10,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Six_addresses_on_three_nodes_are_two_each()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
 
         Assert.Equal([2, 2, 2], world.After(PlacementPlanner.Make(world)).Loads().Values);
     }
@@ -18,7 +18,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Loads_follow_the_weights_of_the_nodes()
     {
-        var world = Worlds.Of(0, 8) with { Nodes = [Worlds.Node("h1", 100), Worlds.Node("h2", 300)] };
+        var world = PlannerInputs.Of(0, 8) with { Nodes = [PlannerInputs.Node("h1", 100), PlannerInputs.Node("h2", 300)] };
 
         Assert.Equal([2, 6], world.After(PlacementPlanner.Make(world)).Loads().Values);
     }
@@ -26,7 +26,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Loads_count_the_weights_of_the_addresses()
     {
-        var world = Worlds.Of(2, 5);
+        var world = PlannerInputs.Of(2, 5);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => i == 0 ? vip with { Weight = 4 } : vip)] };
 
         var plan = PlacementPlanner.Make(world);
@@ -35,9 +35,9 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Homes_are_taken_when_balance_allows()
+    public void Vips_are_placed_at_home_when_balance_allows()
     {
-        var world = Worlds.Of(3, 3);
+        var world = PlannerInputs.Of(3, 3);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => vip with { Home = $"h{3 - i}" })] };
 
         var plan = PlacementPlanner.Make(world);
@@ -46,9 +46,9 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Addresses_return_home_when_it_is_there_again_and_no_balance_is_lost()
+    public void Vips_return_to_a_rejoined_home_if_balance_is_kept()
     {
-        var world = Worlds.Of(3, 3) with { ReturnHome = true };
+        var world = PlannerInputs.Of(3, 3) with { ReturnHome = true };
         world = world with { Vips = [.. world.Vips.Select((vip, i) => vip with { Home = i == 2 ? "h1" : $"h{i + 1}" })] };
         world = world.After(PlacementPlanner.Make(world));
         var away = world.Without("h2");
@@ -57,16 +57,16 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
 
         var back = PlacementPlanner.Make(away with { Nodes = world.Nodes });
 
-        // v1 and v3 have one home, where only one of them can be without making it uneven.
+        // v1 and v3 share a home, and only one of them fits there without unbalancing the load.
         Assert.Equal("h2", back.Owner("v2"));
         Assert.Equal(3, new[] { "v1", "v2", "v3" }.Select(vip => back.Owner(vip)).Distinct().Count());
         Assert.Contains("h1", new[] { back.Owner("v1"), back.Owner("v3") });
     }
 
     [Fact]
-    public void Held_address_returns_home_for_that_alone_only_if_it_is_to()
+    public void Owned_vip_moves_to_its_home_when_return_home_is_set()
     {
-        var world = Worlds.Of(2, 1) with { ReturnHome = true };
+        var world = PlannerInputs.Of(2, 1) with { ReturnHome = true };
         world = world.After(PlacementPlanner.Make(world));
         var other = world.Owners["v1"] == "h1" ? "h2" : "h1";
 
@@ -76,9 +76,9 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Held_address_is_not_moved_to_its_home()
+    public void Owned_vip_does_not_move_to_its_home_by_default()
     {
-        var world = Worlds.Of(2, 2);
+        var world = PlannerInputs.Of(2, 2);
         world = world.After(PlacementPlanner.Make(world));
         var holder = world.Owners["v1"];
         var other = holder == "h1" ? "h2" : "h1";
@@ -91,17 +91,17 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Failed_backend_moves_only_the_addresses_that_require_it()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip.Name == "v1" ? vip with { Requires = ["app"] } : vip)] };
         world = world.After(PlacementPlanner.Make(world));
-        var ill = world.Owners["v1"];
-        world = world with { Nodes = [.. world.Nodes.Select(node => node.Name == ill ? node with { FailedBackends = ["app"] } : node)] };
+        var unhealthy = world.Owners["v1"];
+        world = world with { Nodes = [.. world.Nodes.Select(node => node.Name == unhealthy ? node with { FailedBackends = ["app"] } : node)] };
 
         var plan = PlacementPlanner.Make(world);
 
-        Assert.Equal(ill, plan.Rankings["v1"].Nodes[^1]);
+        Assert.Equal(unhealthy, plan.Rankings["v1"].Nodes[^1]);
         Assert.Contains("has no usable server of app", plan.Rankings["v1"].Reason);
-        // One goes, and one that does not require the backend comes: 2/2/2 again.
+        // One VIP leaves, and one that does not require the backend replaces it: 2/2/2 again.
         Assert.Equal(2, world.Owners.Count(pair => plan.Owner(pair.Key) != pair.Value));
         Assert.Equal([2, 2, 2], world.After(plan).Loads().Values);
     }
@@ -109,35 +109,35 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Failed_track_ranks_the_node_last_for_the_addresses_that_name_it()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip.Name == "v1" ? vip with { Track = ["uplink"] } : vip)] };
         world = world.After(PlacementPlanner.Make(world));
-        var ill = world.Owners["v1"];
-        world = world with { Nodes = [.. world.Nodes.Select(node => node.Name == ill ? node with { FailedTracks = ["uplink"] } : node)] };
+        var unhealthy = world.Owners["v1"];
+        world = world with { Nodes = [.. world.Nodes.Select(node => node.Name == unhealthy ? node with { FailedTracks = ["uplink"] } : node)] };
 
         var plan = PlacementPlanner.Make(world);
 
-        Assert.Equal(ill, plan.Rankings["v1"].Nodes[^1]);
-        Assert.Contains($"{ill} fails track uplink", plan.Rankings["v1"].Reason);
+        Assert.Equal(unhealthy, plan.Rankings["v1"].Nodes[^1]);
+        Assert.Contains($"{unhealthy} fails track uplink", plan.Rankings["v1"].Reason);
         Assert.Equal([2, 2, 2], world.After(plan).Loads().Values);
     }
 
     [Fact]
     public void All_nodes_unhealthy_keep_serving_where_they_are()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Requires = ["app"] })] };
         world = world.After(PlacementPlanner.Make(world));
 
-        var ill = world with { Nodes = [.. world.Nodes.Select(node => node with { FailedBackends = ["app"] })] };
+        var unhealthy = world with { Nodes = [.. world.Nodes.Select(node => node with { FailedBackends = ["app"] })] };
 
-        Assert.Same(world.Last, PlacementPlanner.Make(ill));
+        Assert.Same(world.Last, PlacementPlanner.Make(unhealthy));
     }
 
     [Fact]
-    public void Addresses_to_be_apart_are_on_different_nodes_before_and_after_a_loss()
+    public void Apart_group_is_on_different_nodes_before_and_after_a_loss()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => i % 3 == 0 ? vip with { Apart = "dns" } : vip)] };
         world = world with { Owners = world.Vips.ToImmutableDictionary(vip => vip.Name, _ => "h1") };
 
@@ -150,9 +150,9 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Addresses_that_belong_together_are_ranked_alike_and_weigh_as_many()
+    public void Together_group_shares_a_ranking_and_counts_each_vip_as_load()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => i % 3 == 0 ? vip with { Together = "gateway" } : vip)] };
         world = world with { Owners = world.Vips.Select((vip, i) => (vip, i)).ToImmutableDictionary(pair => pair.vip.Name, pair => $"h{(pair.i % 2) + 1}") };
 
@@ -162,13 +162,13 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
         world = world.After(plan);
         Assert.Equal([2, 2, 2], world.Loads().Values);
         Assert.Same(plan, PlacementPlanner.Make(world));
-        Assert.NotEqual(plan.Owner("v1"), PlacementPlanner.Make(world.With(plan.Owner("v1"), node => node with { IdleVips = ["v4"] })).Owner("v1"));
+        Assert.NotEqual(plan.Owner("v1"), PlacementPlanner.Make(world.With(plan.Owner("v1"), node => node with { UnavailableVips = ["v4"] })).Owner("v1"));
     }
 
     [Fact]
-    public void Addresses_that_are_to_be_apart_share_a_node_rather_than_be_away()
+    public void Apart_group_shares_a_node_rather_than_stay_unassigned()
     {
-        var world = Worlds.Of(2, 3);
+        var world = PlannerInputs.Of(2, 3);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Apart = "dns" })] };
 
         Assert.Equal([1, 2], world.After(PlacementPlanner.Make(world)).Loads().Values.Order());
@@ -177,7 +177,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Weight_0_holds_nothing_while_another_node_can()
     {
-        var world = Worlds.Of(2, 4);
+        var world = PlannerInputs.Of(2, 4);
         world = world with { Nodes = [world.Nodes[0] with { Weight = 0 }, world.Nodes[1]] };
 
         var plan = PlacementPlanner.Make(world);
@@ -188,7 +188,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Pin_outranks_balance_and_the_rest_evens_out()
     {
-        var world = Worlds.Of(2, 4);
+        var world = PlannerInputs.Of(2, 4);
         world = world.After(PlacementPlanner.Make(world));
         var other = world.Owners["v1"] == "h1" ? "h2" : "h1";
 
@@ -204,16 +204,16 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [InlineData("weight 0")]
     [InlineData("restless node")]
     [InlineData("restless address")]
-    public void Pin_outranks_what_the_planner_would_rather_avoid(string reason)
+    public void Pin_overrides_weight_0_and_flap_damping(string reason)
     {
-        var world = Worlds.Of(2, 4);
+        var world = PlannerInputs.Of(2, 4);
         world = world.After(PlacementPlanner.Make(world));
         var other = world.Owners["v1"] == "h1" ? "h2" : "h1";
         world = reason switch
         {
             "weight 0" => world.With(other, node => node with { Weight = 0 }),
-            "restless node" => world.With(other, node => node with { Restless = true }),
-            _ => world with { Restless = ["v1"] },
+            "restless node" => world.With(other, node => node with { IsFlapping = true }),
+            _ => world with { FlappingVips = ["v1"] },
         };
 
         Assert.Equal(other, PlacementPlanner.Make(world with { Pins = Plan.None.Pins.Add("v1", other) }).Owner("v1"));
@@ -222,7 +222,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Address_that_no_member_may_own_has_no_ranking_and_a_reason()
     {
-        var world = Worlds.Of(2, 1);
+        var world = PlannerInputs.Of(2, 1);
         world = world with { Vips = [world.Vips[0] with { Eligible = ["mail01", "mail02"] }] };
 
         var ranking = PlacementPlanner.Make(world).Rankings["v1"];
@@ -232,9 +232,9 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Owner_of_its_addresses_outranks_balance_and_pins_while_it_is_there()
+    public void Address_owner_overrides_balance_and_pins_while_it_is_a_member()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
         world = world with
         {
             Vips = [.. world.Vips.Select(vip => vip with { Home = "h1", AddressOwner = true, Preempt = false })],
@@ -254,7 +254,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Pin_to_a_departed_node_waits_for_its_return()
     {
-        var pinned = Worlds.Of(3, 3) with { Pins = Plan.None.Pins.Add("v1", "h3") };
+        var pinned = PlannerInputs.Of(3, 3) with { Pins = Plan.None.Pins.Add("v1", "h3") };
         pinned = pinned.After(PlacementPlanner.Make(pinned));
 
         var without = PlacementPlanner.Make(pinned.Without("h3"));
@@ -267,7 +267,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Unreachable_node_keeps_its_rankings_and_others_do_not_move()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
         world = world.After(PlacementPlanner.Make(world));
         var lost = world.Without("h3") with
         {
@@ -282,7 +282,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Address_without_preemption_stays_with_its_living_owner()
     {
-        var world = Worlds.Of(2, 4);
+        var world = PlannerInputs.Of(2, 4);
         world = world with
         {
             Vips = [.. world.Vips.Select(vip => vip with { Preempt = false })],
@@ -295,7 +295,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [Fact]
     public void Address_without_preemption_is_taken_from_an_owner_that_is_drained()
     {
-        var world = Worlds.Of(2, 4);
+        var world = PlannerInputs.Of(2, 4);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Preempt = false })] };
         world = world.After(PlacementPlanner.Make(world));
         Assert.All(world.Last.Rankings.Values, ranking => Assert.False(ranking.IsRelief));
@@ -306,17 +306,17 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
         Assert.NotEmpty(moved);
         Assert.All(plan.Rankings, pair => Assert.Equal(("h2", moved.Contains(pair.Key)), (pair.Value.Nodes[0], pair.Value.IsRelief)));
 
-        // A plan that is made while the moves are under way takes them for done.
+        // A plan made while the moves are in progress treats them as complete.
         Assert.Same(plan, PlacementPlanner.Make(drained.After(plan)));
 
-        // Who has it is no node of ours: a router of another make, whom the setting protects.
+        // The owner is a third-party router outside the cluster, which the setting protects.
         Assert.All(PlacementPlanner.Make(drained with { Owners = ImmutableDictionary<string, string>.Empty }).Rankings.Values, ranking => Assert.False(ranking.IsRelief));
     }
 
     [Fact]
-    public void Owner_out_of_the_clusters_reach_relieves_nobody_when_it_is_back()
+    public void Unreachable_owner_does_not_force_preemption_on_return()
     {
-        var world = Worlds.Of(3, 6);
+        var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Preempt = false })] };
         world = world.After(PlacementPlanner.Make(world));
         var lost = world.Without("h3") with { Nodes = [.. world.Nodes.Select(node => node.Name == "h3" ? node with { Reachable = false } : node)] };
@@ -328,8 +328,8 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     public void Large_plan_is_made_in_reasonable_time()
     {
         // ./ha bench placement measures; this only notices a planner that takes a hundred times as long.
-        var world = Worlds.Of(64, 1000);
-        PlacementPlanner.Make(Worlds.Of(8, 40));
+        var world = PlannerInputs.Of(64, 1000);
+        PlacementPlanner.Make(PlannerInputs.Of(8, 40));
         var first = Stopwatch.StartNew();
         world = world.After(PlacementPlanner.Make(world));
         first.Stop();

@@ -16,7 +16,7 @@ public sealed class PlannerActorTests : ActorTest
         Seeds = ["127.77.0.12:1"],
     };
 
-    private static readonly ServiceSettings Hasty = Settings with
+    private static readonly ServiceSettings ShortHoldDown = Settings with
     {
         Placement = new PlacementSettings { HoldDown = TimeSpan.FromMilliseconds(10) },
         Seeds = ["127.77.0.13:1"],
@@ -26,33 +26,33 @@ public sealed class PlannerActorTests : ActorTest
     public void Change_of_the_intent_is_planned_without_the_hold_down()
     {
         var planner = Start(PlannerActor.Props(Settings with { Seeds = [] }, Timings, TimeProvider.System, Services.Outside));
-        var picture = LedHere(Picture(2, PlacementPlanner.Make(Worlds.Of(2, 2))));
+        var snapshot = WithLocalLeader(CreateSnapshot(2, PlacementPlanner.Make(PlannerInputs.Of(2, 2))));
 
-        planner.Tell(picture with { Intent = OperatorIntent.Empty.With(IntentKey.Drain, "h2", OperatorIntent.Drained) });
+        planner.Tell(snapshot with { Intent = OperatorIntent.Empty.With(IntentKey.Drain, "h2", OperatorIntent.Drained) });
 
         Assert.Equal(["h2"], Expect<GossipMessages.PlanMade>().Plan.Drains);
     }
 
     [Fact]
-    public void Plan_does_not_wait_once_the_last_missing_node_is_there()
+    public void Plan_skips_the_hold_down_once_all_nodes_have_joined()
     {
         var planner = Start(PlannerActor.Props(Settings, Timings, TimeProvider.System, Services.Outside));
 
-        planner.Tell(LedHere(Picture(2, Plan.None)));
+        planner.Tell(WithLocalLeader(CreateSnapshot(2, Plan.None)));
 
-        // It would not be patient enough for the quiet time.
+        // The hold-down is longer than the test timeout.
         Assert.Equal(["h1", "h2"], Expect<GossipMessages.PlanMade>().Plan.Rankings["v1"].Nodes.Order());
     }
 
     [Fact]
     public async Task First_plan_waits_for_a_seed_that_is_about_to_join()
     {
-        Services.Outside.AreComing = true;
-        var planner = Start(PlannerActor.Props(Hasty, Timings, new HandClock(), Services.Outside));
+        Services.Outside.AreJoining = true;
+        var planner = Start(PlannerActor.Props(ShortHoldDown, Timings, new ManualClock(), Services.Outside));
 
-        planner.Tell(LedHere(Picture(2, Plan.None)));
-        await Task.Delay(Hasty.Placement.HoldDown * 50);
-        planner.Tell(LedHere(Picture(3, Plan.None)));
+        planner.Tell(WithLocalLeader(CreateSnapshot(2, Plan.None)));
+        await Task.Delay(ShortHoldDown.Placement.HoldDown * 50);
+        planner.Tell(WithLocalLeader(CreateSnapshot(3, Plan.None)));
 
         Assert.Equal(["h1", "h2", "h3"], Expect<GossipMessages.PlanMade>().Plan.Rankings["v1"].Nodes.Order());
     }
@@ -60,21 +60,21 @@ public sealed class PlannerActorTests : ActorTest
     [Fact]
     public void First_plan_is_made_without_a_seed_that_never_joins()
     {
-        Services.Outside.AreComing = true;
-        var planner = Start(PlannerActor.Props(Hasty, Timings, TimeProvider.System, Services.Outside));
+        Services.Outside.AreJoining = true;
+        var planner = Start(PlannerActor.Props(ShortHoldDown, Timings, TimeProvider.System, Services.Outside));
 
-        planner.Tell(LedHere(Picture(2, Plan.None)));
+        planner.Tell(WithLocalLeader(CreateSnapshot(2, Plan.None)));
 
         Assert.Equal(["h1", "h2"], Expect<GossipMessages.PlanMade>().Plan.Rankings["v1"].Nodes.Order());
     }
 
     [Fact]
-    public void Move_that_waited_for_an_owner_out_of_reach_happens_when_it_is_back()
+    public void Move_deferred_for_an_unreachable_owner_happens_when_it_returns()
     {
-        var planner = Start(PlannerActor.Props(Hasty, Timings, new HandClock(), Services.Outside));
-        var before = PlacementPlanner.Make(Worlds.Of(3, 2));
+        var planner = Start(PlannerActor.Props(ShortHoldDown, Timings, new ManualClock(), Services.Outside));
+        var before = PlacementPlanner.Make(PlannerInputs.Of(3, 2));
         var vip = before.Rankings.Single(pair => pair.Value.Nodes[0] == "h2").Key;
-        var whole = LedHere(Picture(3, before)) with { Intent = OperatorIntent.Empty.With(IntentKey.Pin, vip, "h3") };
+        var whole = WithLocalLeader(CreateSnapshot(3, before)) with { Intent = OperatorIntent.Empty.With(IntentKey.Pin, vip, "h3") };
         planner.Tell(whole.With("h2", node => node with { Reachable = false }));
         var frozen = PlanWith(plan => plan.Pins.ContainsKey(vip));
         Assert.Equal("h2", frozen.Rankings[vip].Nodes[0]);
@@ -85,10 +85,10 @@ public sealed class PlannerActorTests : ActorTest
     }
 
     [Fact]
-    public void Node_that_was_out_of_reach_when_a_plan_was_made_gets_its_share_when_it_is_back()
+    public void Node_unreachable_during_planning_gets_its_share_when_it_returns()
     {
-        var planner = Start(PlannerActor.Props(Hasty with { Vips = Samples.Settings("h1", Samples.Vips(3)).Vips }, Timings, new HandClock(), Services.Outside));
-        var whole = LedHere(Picture(3, Plan.None));
+        var planner = Start(PlannerActor.Props(ShortHoldDown with { Vips = Samples.Settings("h1", Samples.Vips(3)).Vips }, Timings, new ManualClock(), Services.Outside));
+        var whole = WithLocalLeader(CreateSnapshot(3, Plan.None));
         planner.Tell(whole.With("h3", node => node with { Reachable = false }));
         Assert.DoesNotContain("h3", Firsts(Expect<GossipMessages.PlanMade>().Plan));
 
@@ -101,10 +101,10 @@ public sealed class PlannerActorTests : ActorTest
 
     private Plan PlanWith(Func<Plan, bool> condition) => Expect<GossipMessages.PlanMade>(made => condition(made.Plan)).Plan;
 
-    private ClusterPicture LedHere(ClusterPicture picture)
+    private ClusterSnapshot WithLocalLeader(ClusterSnapshot snapshot)
     {
         var self = Akka.Cluster.Cluster.Get(System).SelfAddress;
-        var nodes = picture.View.Nodes.SetItem("h1", picture.View.Nodes["h1"] with { Address = self });
-        return picture.With(new NodeView(self, self, nodes));
+        var nodes = snapshot.View.Nodes.SetItem("h1", snapshot.View.Nodes["h1"] with { Address = self });
+        return snapshot.With(new Membership(self, self, nodes));
     }
 }

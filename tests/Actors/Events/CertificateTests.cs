@@ -11,35 +11,35 @@ public sealed class CertificateTests : ActorTest
     private static readonly DateTime Now = DateTime.UtcNow;
 
     [Fact]
-    public void Certificate_that_ends_soon_is_told_at_the_start_and_again_every_day()
+    public void Expiring_certificate_is_reported_at_startup_and_daily()
     {
-        var tls = new TlsBindSettings([At("good.pem", 15), At("soon.pem", 13)], [], TlsVersion.Tls12, null, false);
+        var tls = new TlsBindSettings([ExpiringIn("good.pem", 15), ExpiringIn("soon.pem", 13)], [], TlsVersion.Tls12, null, false);
         var settings = Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] };
         Start(CertificateActor.Props(settings, null, Services.Problems, Services.Time, Timings with { CertificateInterval = TimeSpan.FromMilliseconds(20) }));
 
         for (var day = 0; day < 3; day++)
         {
-            var warned = Expect<EventMessages.Warned>();
+            var warned = Expect<EventMessages.WarningRaised>();
             Assert.Equal("www", warned.Subject);
             Assert.Equal($"the certificate soon.pem ends on {Now.AddDays(13):yyyy-MM-dd HH:mm} UTC; a reload takes a renewed one", warned.Text);
         }
     }
 
     [Fact]
-    public void Certificate_of_the_cluster_is_told_as_it_was_loaded()
+    public void Cluster_certificate_is_reported_as_loaded()
     {
-        var loaded = new CertificateEnd("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "a node takes a renewed one when it starts");
+        var loaded = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "a node takes a renewed one when it starts");
         Start(CertificateActor.Props(Samples.Settings("h1", []), loaded, Services.Problems, Services.Time, Timings));
 
-        var warned = Expect<EventMessages.Warned>();
+        var warned = Expect<EventMessages.WarningRaised>();
         Assert.Equal("h1", warned.Subject);
         Assert.StartsWith("the certificate node.pem ended on ", warned.Text);
     }
 
     [Fact]
-    public void All_are_listed_with_their_ends()
+    public void Certificates_are_listed_with_their_expiry_dates()
     {
-        var tls = new TlsBindSettings([At("good.pem", 0) with { NotAfter = new DateTime(2035, 1, 2, 3, 4, 5, DateTimeKind.Utc) }], [], TlsVersion.Tls12, null, false);
+        var tls = new TlsBindSettings([ExpiringIn("good.pem", 0) with { NotAfter = new DateTime(2035, 1, 2, 3, 4, 5, DateTimeKind.Utc) }], [], TlsVersion.Tls12, null, false);
         Start(CertificateActor.Props(Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] }, null, Services.Problems, Services.Time, Timings))
             .Tell(AdminMessages.GetCertificates.Instance);
 
@@ -52,7 +52,7 @@ public sealed class CertificateTests : ActorTest
     public void Warning_is_an_event_of_its_subject()
     {
         var log = Start(EventLogActor.Props(Replication));
-        log.Tell(new EventMessages.Warned("www", "the certificate soon.pem ends"));
+        log.Tell(new EventMessages.WarningRaised("www", "the certificate soon.pem ends"));
         log.Tell(new EventMessages.GetEvents(100, "www", 0));
 
         var row = Assert.Single(Expect<EventMessages.EventTable>().Rows);
@@ -60,29 +60,29 @@ public sealed class CertificateTests : ActorTest
     }
 
     [Fact]
-    public async Task Node_has_it_among_its_events()
+    public async Task Expired_certificate_appears_in_the_node_events()
     {
-        var ended = new CertificateEnd("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "");
-        var node = System.ActorOf(NodeGuardian.Props(new SettingsInForce(Samples.Settings("h1", [])), Services with { ClusterCertificate = ended }, Timings));
+        var ended = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "");
+        var node = System.ActorOf(NodeGuardian.Props(new ActiveSettings(Samples.Settings("h1", [])), Services with { ClusterCertificate = ended }, Timings));
 
-        using var limit = new CancellationTokenSource(Patience);
-        while (!(await node.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(100, "h1", 0), Patience)).Rows.Any(row => row.Kind == "warning"))
+        using var limit = new CancellationTokenSource(TestTimeout);
+        while (!(await node.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(100, "h1", 0), TestTimeout)).Rows.Any(row => row.Kind == "warning"))
             await Task.Delay(10, limit.Token);
     }
 
     [Fact]
     public async Task Certificate_is_a_problem_from_its_expiry_until_it_is_replaced()
     {
-        var expiring = new CertificateEnd("ha.cluster.tls.certificate", "h1", "node.pem", DateTime.UtcNow.AddMilliseconds(300), "");
+        var expiring = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", DateTime.UtcNow.AddMilliseconds(300), "");
         var actor = Start(CertificateActor.Props(Samples.Settings("h1", []), expiring, Services.Problems, Services.Time, Timings));
         await UntilAsync(() => !Services.Problems.Current.IsEmpty);
         Assert.StartsWith("the certificate node.pem expired at ", Services.Problems.Current[0].Text);
         Assert.True(Services.Problems.Current[0].Since.UtcDateTime >= expiring.Time);
 
-        await actor.GracefulStop(Patience);
+        await actor.GracefulStop(TestTimeout);
         Start(CertificateActor.Props(Samples.Settings("h1", []), expiring with { Time = Now.AddDays(1) }, Services.Problems, Services.Time, Timings));
         await UntilAsync(() => Services.Problems.Current.IsEmpty);
     }
 
-    private static TlsCertificate At(string file, int days) => new(file, file, [], "") { NotAfter = Now.AddDays(days) };
+    private static TlsCertificate ExpiringIn(string file, int days) => new(file, file, [], "") { NotAfter = Now.AddDays(days) };
 }

@@ -12,23 +12,23 @@ namespace HaActors.Actors.Tests.Events;
 public sealed class EventLogTests : ActorTest
 {
     [Fact]
-    public void Reign_of_a_node_is_told_with_cause_and_gap()
+    public void Master_transitions_are_logged_with_cause_and_gap()
     {
         var log = Start(EventLogActor.Props(Replication));
 
         log.Tell(Vip(VipState.Backup, "startup"));
         log.Tell(Vip(VipState.Master, "masterNoResponse") with { GapMs = 152.5, Timing = "detected in 151.5 ms, decided in 0.2, announced in 0.8 ms" });
         log.Tell(Vip(VipState.Master, "masterNoResponse") with { Priority = 200 });
-        log.Tell(new VipMessages.VipRemarked("web", "10.0.0.101 is also claimed by 02:00:00:00:00:ee"));
+        log.Tell(new VipMessages.VipWarning("web", "10.0.0.101 is also claimed by 02:00:00:00:00:ee"));
         log.Tell(Vip(VipState.Backup, "higher priority heard"));
 
-        var rows = Ask(log, "web");
+        var rows = QueryEvents(log, "web");
         Assert.Equal(["backup to master: masterNoResponse (detected in 151.5 ms, decided in 0.2, announced in 0.8 ms)", "10.0.0.101 is also claimed by 02:00:00:00:00:ee", "master to backup: higher priority heard"], rows.Select(row => row.Text));
         Assert.Equal([152.5, null, null], rows.Select(row => row.GapMs));
     }
 
     [Fact]
-    public void Mark_down_is_told_with_the_check_that_failed()
+    public void Mark_down_is_logged_with_the_failed_check()
     {
         var log = Start(EventLogActor.Props(Replication));
 
@@ -39,55 +39,55 @@ public sealed class EventLogTests : ActorTest
             log.Tell(new HealthMessages.BackendChanged("app", false, [server]));
         }
 
-        Assert.Equal(["up: L4CON refused", "down: L4CON refused"], Ask(log, "app/s1").Select(row => row.Text));
+        Assert.Equal(["up: L4CON refused", "down: L4CON refused"], QueryEvents(log, "app/s1").Select(row => row.Text));
     }
 
     [Fact]
-    public void Failure_of_a_program_is_told()
+    public void Notify_program_failure_is_logged()
     {
         var log = Start(EventLogActor.Props(Replication));
 
         log.Tell(new EventMessages.NotifyFailed("app/s1", "notify-up failed: PROCERR exit code 1"));
 
-        Assert.Equal(["notify-up failed: PROCERR exit code 1"], Ask(log, "app/s1").Select(row => row.Text));
+        Assert.Equal(["notify-up failed: PROCERR exit code 1"], QueryEvents(log, "app/s1").Select(row => row.Text));
     }
 
     [Fact]
-    public void What_another_program_took_away_is_told()
+    public void External_removal_of_kernel_state_is_logged()
     {
         var log = Start(EventLogActor.Props(Replication));
 
-        log.Tell(new EventMessages.TakenAway("address 10.0.0.101 on lo", "set again"));
+        log.Tell(new EventMessages.KernelStateRemoved("address 10.0.0.101 on lo", "set again"));
 
-        Assert.Equal(["system: set again"], Ask(log, "address 10.0.0.101 on lo").Select(row => $"{row.Kind}: {row.Text}"));
+        Assert.Equal(["system: set again"], QueryEvents(log, "address 10.0.0.101 on lo").Select(row => $"{row.Kind}: {row.Text}"));
     }
 
     [Fact]
     public void Repeated_event_does_not_flush_the_history()
     {
         var log = Start(EventLogActor.Props(Replication));
-        log.Tell(new EventMessages.Ordered("app/s1", "maint, by pbm"));
+        log.Tell(new EventMessages.CommandExecuted("app/s1", "maint, by pbm"));
 
         for (var i = 0; i < 3000; i++)
-            log.Tell(new EventMessages.TakenAway("settings of vrrp.55", "set again"));
+            log.Tell(new EventMessages.KernelStateRemoved("settings of vrrp.55", "set again"));
 
-        Assert.Single(Ask(log, "app/s1"));
-        Assert.Equal(EventRateLimiter.Burst, Ask(log, "settings of vrrp.55").Count);
+        Assert.Single(QueryEvents(log, "app/s1"));
+        Assert.Equal(EventRateLimiter.Burst, QueryEvents(log, "settings of vrrp.55").Count);
     }
 
     [Fact]
-    public void Order_for_a_whole_backend_is_found_with_each_of_its_servers()
+    public void Backend_command_is_listed_for_each_of_its_servers()
     {
         var log = Start(EventLogActor.Props(Replication));
 
-        log.Tell(new EventMessages.Ordered("app", "app/s1: maint, by pbm"));
-        log.Tell(new EventMessages.Ordered("app/s2", "app/s2: ready, by pbm"));
+        log.Tell(new EventMessages.CommandExecuted("app", "app/s1: maint, by pbm"));
+        log.Tell(new EventMessages.CommandExecuted("app/s2", "app/s2: ready, by pbm"));
 
-        Assert.Equal(["app/s1: maint, by pbm"], Ask(log, "app/s1").Select(row => row.Text));
+        Assert.Equal(["app/s1: maint, by pbm"], QueryEvents(log, "app/s1").Select(row => row.Text));
     }
 
     [Fact]
-    public void Certificate_that_ends_soon_is_told_once()
+    public void Certificate_expiry_warning_is_logged_once()
     {
         var log = Start(EventLogActor.Props(Replication));
         foreach (var days in new[] { 5, 5, 4 })
@@ -97,58 +97,58 @@ public sealed class EventLogTests : ActorTest
         }
 
         Assert.Equal(
-            ["the certificate expires in 5 d", "the certificate expires in 4 d"], Ask(log, "app/s1").Select(row => row.Text).Where(text => !text.StartsWith("up")));
+            ["the certificate expires in 5 d", "the certificate expires in 4 d"], QueryEvents(log, "app/s1").Select(row => row.Text).Where(text => !text.StartsWith("up")));
     }
 
     [Fact]
-    public void Address_that_nobody_may_own_is_told_once()
+    public void Vip_without_an_eligible_node_is_logged_once()
     {
-        var world = Worlds.Of(1, 1);
+        var world = PlannerInputs.Of(1, 1);
         world = world with { Vips = [world.Vips[0] with { Eligible = ["mail01"] }] };
         var plan = PlacementPlanner.Make(world);
 
-        Assert.Contains(EventRules.Of(Plan.None, plan), change => change.Subject == "v1" && change.Text.Contains("nobody may own it"));
-        Assert.DoesNotContain(EventRules.Of(plan, plan with { Epoch = 2 }), change => change.Subject == "v1");
+        Assert.Contains(ChangeEvents.Of(Plan.None, plan), change => change.Subject == "v1" && change.Text.Contains("nobody may own it"));
+        Assert.DoesNotContain(ChangeEvents.Of(plan, plan with { Epoch = 2 }), change => change.Subject == "v1");
     }
 
     [Fact]
-    public void Plan_is_told_with_each_move_each_drain_and_each_pin()
+    public void Plan_is_logged_with_each_move_drain_and_pin()
     {
-        var plan = PlacementPlanner.Make(Worlds.Of(2, 2) with { Pins = Plan.None.Pins.Add("v1", "h2"), Drains = Plan.None.Drains.Add("h9") });
+        var plan = PlacementPlanner.Make(PlannerInputs.Of(2, 2) with { Pins = Plan.None.Pins.Add("v1", "h2"), Drains = Plan.None.Drains.Add("h9") });
 
         Assert.Equal(
             ["plan 1 2 of 2 VIPs to other nodes", "plan v1 plan 1: pinned to h2", "plan v2 plan 1: placed on h1: balance", "drain h9 drained by an operator", "pin v1 pinned to h2 by an operator"],
-            EventRules.Of(Plan.None, plan).Select(change => $"{change.Kind} {change.Subject} {change.Text}"));
+            ChangeEvents.Of(Plan.None, plan).Select(change => $"{change.Kind} {change.Subject} {change.Text}"));
     }
 
     [Fact]
-    public void Members_that_fall_silent_go_and_come_are_told()
+    public void Membership_changes_are_logged()
     {
-        var view = Pictures.Of(3).View;
-        var silent = Pictures.Of(3).With("h2", node => node with { Reachable = false }).View;
+        var view = Snapshots.Of(3).View;
+        var silent = Snapshots.Of(3).With("h2", node => node with { Reachable = false }).View;
 
-        Assert.Equal(["h2 up to unreachable"], EventRules.Of(view, silent).Select(change => $"{change.Subject} {change.Text}"));
-        Assert.Equal(["h3 given up at 127.77.0.13:1"], EventRules.Of(view, Pictures.Of(2).View).Select(change => $"{change.Subject} {change.Text}"));
-        Assert.Equal(["h3 joined from 127.77.0.13:1"], EventRules.Of(Pictures.Of(2).View, view).Select(change => $"{change.Subject} {change.Text}"));
-        var leaving = Pictures.Of(3).With("h3", node => node with { Status = MemberStatus.Exiting }).View;
-        Assert.Equal(["h3 left 127.77.0.13:1"], EventRules.Of(leaving, Pictures.Of(2).View).Select(change => $"{change.Subject} {change.Text}"));
-        Assert.Empty(EventRules.Of(view, view));
+        Assert.Equal(["h2 up to unreachable"], ChangeEvents.Of(view, silent).Select(change => $"{change.Subject} {change.Text}"));
+        Assert.Equal(["h3 given up at 127.77.0.13:1"], ChangeEvents.Of(view, Snapshots.Of(2).View).Select(change => $"{change.Subject} {change.Text}"));
+        Assert.Equal(["h3 joined from 127.77.0.13:1"], ChangeEvents.Of(Snapshots.Of(2).View, view).Select(change => $"{change.Subject} {change.Text}"));
+        var leaving = Snapshots.Of(3).With("h3", node => node with { Status = MemberStatus.Exiting }).View;
+        Assert.Equal(["h3 left 127.77.0.13:1"], ChangeEvents.Of(leaving, Snapshots.Of(2).View).Select(change => $"{change.Subject} {change.Text}"));
+        Assert.Empty(ChangeEvents.Of(view, view));
     }
 
     [Fact]
-    public void Members_that_a_reload_finds_again_have_not_joined()
+    public void Existing_members_are_not_logged_as_joined_after_a_reload()
     {
         var log = Start(EventLogActor.Props(Replication));
-        log.Tell(Pictures.Of(2));
+        log.Tell(Snapshots.Of(2));
 
-        log.Tell(ClusterPicture.Empty(Pictures.Of(2).View.Self));
-        log.Tell(Pictures.Of(3));
+        log.Tell(ClusterSnapshot.Empty(Snapshots.Of(2).View.Self));
+        log.Tell(Snapshots.Of(3));
 
-        Assert.Equal(["h3 joined from 127.77.0.13:1"], Ask(log, "").Select(row => $"{row.Subject} {row.Text}"));
+        Assert.Equal(["h3 joined from 127.77.0.13:1"], QueryEvents(log, "").Select(row => $"{row.Subject} {row.Text}"));
     }
 
     [Fact]
-    public void Event_that_arrives_twice_is_kept_once_and_the_oldest_make_room()
+    public void Duplicate_event_is_stored_once_and_the_oldest_are_evicted()
     {
         var buffer = new EventBuffer(3);
         for (var i = 1; i <= 5; i++)
@@ -199,7 +199,7 @@ public sealed class EventLogTests : ActorTest
 
     private static VipMessages.VipStateChanged Vip(VipState state, string cause) => new("web", state, 100, DateTimeOffset.UnixEpoch, cause);
 
-    private IReadOnlyList<EventMessages.EventRow> Ask(IActorRef log, string subject)
+    private IReadOnlyList<EventMessages.EventRow> QueryEvents(IActorRef log, string subject)
     {
         log.Tell(new EventMessages.GetEvents(100, subject, 0));
         return Expect<EventMessages.EventTable>().Rows;

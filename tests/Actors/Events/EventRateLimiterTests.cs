@@ -61,5 +61,5 @@ public sealed class EventRateLimiterTests
     }
 
     private List<string> Filter(double seconds, string subject, string text) =>
-        [.. _limiter.Filter([new EventRules.Change("system", subject, text)], TimeSpan.FromSeconds(seconds)).Select(change => change.Text)];
+        [.. _limiter.Filter([new ChangeEvents.Change("system", subject, text)], TimeSpan.FromSeconds(seconds)).Select(change => change.Text)];
 }

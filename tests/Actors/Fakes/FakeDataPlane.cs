@@ -6,28 +6,28 @@ using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Tests.Fakes;
 
-/// <summary>A data plane without sockets: remembers what it was told and reports the counters that a test sets.</summary>
+/// <summary>A data plane without sockets. Records calls and reports the counters that a test sets.</summary>
 public sealed class FakeDataPlane : IDataPlane
 {
     /// <summary>Open frontends by name.</summary>
     public ConcurrentDictionary<string, FrontendSettings> Frontends { get; } = new();
 
-    /// <summary>The pool in force by backend.</summary>
+    /// <summary>The active pool of each backend.</summary>
     public ConcurrentDictionary<string, ServerPool> Pools { get; } = new();
 
-    /// <summary>What was ended with which outcome, in order.</summary>
-    public ConcurrentQueue<(SessionFilter Which, SessionOutcome Outcome)> Ended { get; } = new();
+    /// <summary>The filter and outcome of each request to kill sessions, in order.</summary>
+    public ConcurrentQueue<(SessionFilter Which, SessionOutcome Outcome)> KillRequests { get; } = new();
 
     /// <summary>What <see cref="Read"/> returns for servers.</summary>
     public ImmutableArray<ServerCounters> Servers { get; set; } = [];
 
-    /// <summary>Set: opening any frontend fails with it.</summary>
-    public ListenException? Refusal { get; set; }
+    /// <summary>If set, opening any frontend throws this exception.</summary>
+    public ListenException? ListenError { get; set; }
 
     public void OpenFrontend(FrontendSettings frontend)
     {
-        if (Refusal is not null)
-            throw Refusal;
+        if (ListenError is not null)
+            throw ListenError;
 
         Frontends[frontend.Name] = frontend;
     }
@@ -51,12 +51,12 @@ public sealed class FakeDataPlane : IDataPlane
 
     public TicketKeyRing TicketKeys { get; } = new();
 
-    /// <summary>How often <see cref="ForgetMost"/> was called.</summary>
-    public int Forgotten { get; private set; }
+    /// <summary>How often <see cref="ResetPeaks"/> was called.</summary>
+    public int PeakResetCount { get; private set; }
 
-    public void ForgetMost() => Forgotten++;
+    public void ResetPeaks() => PeakResetCount++;
 
-    /// <summary>Every pool that there was, in order.</summary>
+    /// <summary>Every pool that was applied, in order.</summary>
     public ConcurrentQueue<ServerPool> AllPools { get; } = new();
 
     public void ReplacePool(ServerPool pool)
@@ -65,17 +65,17 @@ public sealed class FakeDataPlane : IDataPlane
         Pools[pool.Name] = pool;
     }
 
-    /// <summary>What <see cref="SetStopping"/> said last; null: nothing yet.</summary>
+    /// <summary>The last value passed to <see cref="SetStopping"/>; null if it was never called.</summary>
     public bool? IsStopping { get; private set; }
 
     public void SetStopping(bool isStopping) => IsStopping = isStopping;
 
-    /// <summary>What <see cref="Sessions"/> chooses from.</summary>
+    /// <summary>The open sessions that <see cref="Sessions"/> filters.</summary>
     public ImmutableArray<SessionInfo> Open { get; set; } = [];
 
     public int KillSessions(SessionFilter which, SessionOutcome outcome = SessionOutcome.Killed)
     {
-        Ended.Enqueue((which, outcome));
+        KillRequests.Enqueue((which, outcome));
         var killed = Sessions(which, int.MaxValue);
         Open = Open.RemoveRange(killed);
         if (which == new SessionFilter(Backend: which.Backend))
@@ -83,58 +83,58 @@ public sealed class FakeDataPlane : IDataPlane
         return killed.Length;
     }
 
-    public ImmutableArray<SessionInfo> Sessions(SessionFilter which, int most) =>
+    public ImmutableArray<SessionInfo> Sessions(SessionFilter which, int maxCount) =>
     [
         .. Open.Where(session => (which.Id ?? session.Id) == session.Id
             && (which.Frontend ?? session.Frontend) == session.Frontend
             && (which.Backend ?? session.Backend) == session.Backend
-            && (which.Server ?? session.Server) == session.Server).Take(most),
+            && (which.Server ?? session.Server) == session.Server).Take(maxCount),
     ];
 
-    /// <summary>What <see cref="TakeStickChanges"/> gives, once.</summary>
-    public ConcurrentQueue<StickEntry> Noted { get; } = new();
+    /// <summary>The entries that <see cref="TakeStickChanges"/> returns, each once.</summary>
+    public ConcurrentQueue<StickEntry> PendingStickChanges { get; } = new();
 
-    /// <summary>What is in the tables, if <see cref="TakesStick"/>.</summary>
-    public ConcurrentDictionary<(string Backend, string Key), StickEntry> Stuck { get; } = new();
+    /// <summary>The contents of the stick tables, if <see cref="HasStickTables"/> is true.</summary>
+    public ConcurrentDictionary<(string Backend, string Key), StickEntry> StickEntries { get; } = new();
 
     /// <summary>False: no backend has a table yet.</summary>
-    public bool TakesStick { get; set; } = true;
+    public bool HasStickTables { get; set; } = true;
 
-    /// <summary>Entries that there was no table for.</summary>
+    /// <summary>The number of entries rejected because their table did not exist.</summary>
     public long Refused { get; private set; }
 
-    public IReadOnlyList<StickEntry> TakeStickChanges(int most)
+    public IReadOnlyList<StickEntry> TakeStickChanges(int maxCount)
     {
         var entries = new List<StickEntry>();
-        while (entries.Count < most && Noted.TryDequeue(out var entry))
+        while (entries.Count < maxCount && PendingStickChanges.TryDequeue(out var entry))
             entries.Add(entry);
 
         MergeStick(entries);
         return entries;
     }
 
-    public StickPage ReadStick(string? backend, StickCursor from, int most)
+    public StickPage ReadStick(string? backend, StickCursor from, int maxCount)
     {
-        StickEntry[] all = [.. Stuck.Values.Where(entry => entry.Backend == (backend ?? entry.Backend)).OrderBy(entry => entry.Key, StringComparer.Ordinal)];
-        return new StickPage([.. all.Skip(from.Place).Take(most)], from.Place + most < all.Length ? new StickCursor("", from.Place + most) : null);
+        StickEntry[] all = [.. StickEntries.Values.Where(entry => entry.Backend == (backend ?? entry.Backend)).OrderBy(entry => entry.Key, StringComparer.Ordinal)];
+        return new StickPage([.. all.Skip(from.Place).Take(maxCount)], from.Place + maxCount < all.Length ? new StickCursor("", from.Place + maxCount) : null);
     }
 
     public IReadOnlyList<StickEntry> MergeStick(IReadOnlyCollection<StickEntry> entries)
     {
-        if (!TakesStick)
+        if (!HasStickTables)
         {
             Refused += entries.Count;
             return [.. entries];
         }
 
         foreach (var entry in entries)
-            Stuck.AddOrUpdate((entry.Backend, entry.Key), entry, (_, known) => entry.UsedUnixMs > known.UsedUnixMs ? entry : known);
+            StickEntries.AddOrUpdate((entry.Backend, entry.Key), entry, (_, known) => entry.UsedUnixMs > known.UsedUnixMs ? entry : known);
 
         return [];
     }
 
     public IReadOnlyList<StickTableInfo> StickTables() =>
-        [new StickTableInfo("app", new StickSettings(StickKey.Source, "", 1000, TimeSpan.FromMinutes(30)), Stuck.Count)];
+        [new StickTableInfo("app", new StickSettings(StickKey.Source, "", 1000, TimeSpan.FromMinutes(30)), StickEntries.Count)];
 
     /// <summary>Runs at the start of each <see cref="Read"/>.</summary>
     public Action? OnRead { get; set; }

@@ -6,8 +6,8 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Tests.Fakes;
 
 /// <summary>
-/// A LAN of fake redundancy engines that decides ownership as VRRP does: the highest priority of the living takes an address, and
-/// keeps it against equals. Counts every takeover, so that tests can tell moves from no moves.
+/// A LAN of fake redundancy engines that elects owners as VRRP does: the live node with the highest priority takes a VIP and keeps it on a
+/// tie. Records every takeover, so that tests can detect moves.
 /// </summary>
 public sealed class FakeLan
 {
@@ -16,7 +16,7 @@ public sealed class FakeLan
     private readonly Dictionary<string, string> _owners = [];
     private readonly List<(string Vip, string Node)> _takeovers = [];
 
-    /// <summary>VIP to owning node, as the wire has it.</summary>
+    /// <summary>The actual owner of each VIP.</summary>
     public ImmutableSortedDictionary<string, string> Owners
     {
         get
@@ -46,7 +46,7 @@ public sealed class FakeLan
         }
     }
 
-    /// <summary>The node falls silent, as after a power cut: its machines stop, and nobody is told.</summary>
+    /// <summary>Simulates a power failure: the node's state machines stop without notifying its peers.</summary>
     public void Crash(string node)
     {
         lock (_lock)
@@ -108,7 +108,7 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
     public RedundancyCounters Counters { get; set; } =
         new(0, 0, ImmutableSortedDictionary<string, long>.Empty, TimeSpan.Zero, 0);
 
-    /// <summary>How many more times a VIP cannot be opened.</summary>
+    /// <summary>The number of further attempts to open a VIP that will fail.</summary>
     public int Failures { get; set; }
 
     public void Open(VipSettings vip, byte priority)
@@ -121,7 +121,7 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
 
     public void SetPriority(string vip, byte priority, string cause) => SetPriority(vip, priority, cause, open: false);
 
-    /// <summary>The VIPs whose Master was said to have ended, in order.</summary>
+    /// <summary>The VIPs whose master was reported as failed, in order.</summary>
     public System.Collections.Concurrent.ConcurrentQueue<string> Suspected { get; } = new();
 
     public void Suspect(string vip) => Suspected.Enqueue(vip);
@@ -133,10 +133,10 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
 
     public void ExpectNodes(int others) => Others = others;
 
-    /// <summary>Who hears of the life of other nodes; null: nobody.</summary>
-    public Action<NodeLife>? NodeWatcher { get; private set; }
+    /// <summary>The observer of peer liveness, or null if there is none.</summary>
+    public Action<NodeLiveness>? NodeWatcher { get; private set; }
 
-    public IDisposable WatchNodes(Action<NodeLife> observer)
+    public IDisposable WatchNodes(Action<NodeLiveness> observer)
     {
         NodeWatcher = observer;
         return new Subscription(() => NodeWatcher = null);
@@ -146,8 +146,8 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
     {
     }
 
-    /// <summary>Something is said of a VIP that this node holds.</summary>
-    public void Remark(string vip, string text) => lan.Change(
+    /// <summary>Raises a warning for a VIP that this node holds.</summary>
+    public void RaiseWarning(string vip, string text) => lan.Change(
         this, () => _observers.ForEach(observer => observer(_machines[vip] with { From = _machines[vip].To, Remark = text })), "");
 
     public void Close(string vip, string cause) => lan.Change(this, () => Remove(vip, cause), cause);

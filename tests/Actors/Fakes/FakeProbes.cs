@@ -4,7 +4,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Tests.Fakes;
 
-/// <summary>Probes whose outcome a test sets per server; servers are well until told otherwise.</summary>
+/// <summary>Probes whose outcome a test sets per server. Servers are healthy by default.</summary>
 public sealed class FakeProbes : IProbeFactory
 {
     private readonly ConcurrentDictionary<string, ProbeCode> _codes = new();
@@ -14,20 +14,20 @@ public sealed class FakeProbes : IProbeFactory
     /// <summary>How often a server has been probed.</summary>
     public int CountOf(string server) => _counts.GetValueOrDefault(server);
 
-    /// <summary>Sets what every later probe of the server finds.</summary>
+    /// <summary>Sets the result of all later probes of the server.</summary>
     public void Set(string server, ProbeCode code) => _codes[server] = code;
 
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => new Probe(this, server.Name);
 
-    /// <summary>What the agents of servers say; one that says nothing cannot be asked.</summary>
+    /// <summary>The agent reply of each server. An agent without an entry is unreachable.</summary>
     public ConcurrentDictionary<string, string> Agents { get; } = new();
 
     public IProbe CreateAgent(CheckSettings check, AgentSettings agent, ServerSettings server) => new Agent(this, server.Name);
 
     private sealed class Agent(FakeProbes probes, string server) : IProbe
     {
-        public Task<ProbeResult> RunAsync(CancellationToken cancel) => Task.FromResult(probes.Agents.TryGetValue(server, out var says)
-            ? new ProbeResult(ProbeCode.L7OK, says, TimeSpan.Zero)
+        public Task<ProbeResult> RunAsync(CancellationToken cancel) => Task.FromResult(probes.Agents.TryGetValue(server, out var reply)
+            ? new ProbeResult(ProbeCode.L7OK, reply, TimeSpan.Zero)
             : new ProbeResult(ProbeCode.L4CON, "fake", TimeSpan.Zero));
     }
 

@@ -9,8 +9,8 @@ public sealed class BackendChangedTests
     [InlineData(HealthState.Up, ProbeCode.L4OK, 9, true)]
     [InlineData(HealthState.Up, ProbeCode.L7OK, 1, false)]
     [InlineData(HealthState.Down, ProbeCode.L4OK, 1, false)]
-    public void Check_that_only_took_another_time_is_no_news(HealthState state, ProbeCode code, int milliseconds, bool isSame) =>
-        Assert.Equal(isSame, Of(state, code, milliseconds).SaysAs(Of(HealthState.Up, ProbeCode.L4OK, 1)));
+    public void Different_check_duration_alone_is_not_a_change(HealthState state, ProbeCode code, int milliseconds, bool isSame) =>
+        Assert.Equal(isSame, Of(state, code, milliseconds).IsEquivalentTo(Of(HealthState.Up, ProbeCode.L4OK, 1)));
 
     private static HealthMessages.BackendChanged Of(HealthState state, ProbeCode code, int milliseconds) =>
         new("app", false, [new("s1", "10.0.0.1:80", 100, state, new ProbeResult(code, "", TimeSpan.FromMilliseconds(milliseconds)), default)]);

@@ -14,7 +14,7 @@ namespace HaActors.Actors.Tests.Health;
 public sealed class HealthCheckActorTests : ActorTest
 {
     [Fact]
-    public void First_probe_decides()
+    public void First_probe_sets_the_initial_state()
     {
         Probes.Set("s1", ProbeCode.L4CON);
 
@@ -24,7 +24,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Server_falls_and_rises_by_the_counts_of_its_check()
+    public void Server_state_follows_the_rise_and_fall_counts()
     {
         StartFirstCheck(Samples.Backend);
         var up = Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);
@@ -50,63 +50,63 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Node_off_duty_probes_until_it_reached_the_server_then_relies_on_others()
+    public void Unassigned_node_probes_until_first_success_then_uses_peer_results()
     {
         var check = StartFirstCheck(Samples.Backend);
-        Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up);
+        Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);
 
-        check.Tell(Duty(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
-        var relied = Expect<HealthMessages.ServerChecked>(verdict => verdict.Last.Code == ProbeCode.Unknown);
+        check.Tell(Duty(false, new PeerCheckResult(HealthState.Up, "h2", "L4OK")));
+        var relied = Expect<HealthMessages.ServerChecked>(result => result.Last.Code == ProbeCode.Unknown);
         Assert.Equal((HealthState.Up, "h2: L4OK"), (relied.State, relied.Last.Detail));
-        // What this node would see counts no more.
+        // This node's own probe result is no longer used.
         Probes.Set("s1", ProbeCode.L4CON);
-        check.Tell(Duty(false, new ReliedVerdict(HealthState.Down, "h2", "L4TOUT")));
-        Assert.Equal("h2: L4TOUT", Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down).Last.Detail);
+        check.Tell(Duty(false, new PeerCheckResult(HealthState.Down, "h2", "L4TOUT")));
+        Assert.Equal("h2: L4TOUT", Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Down).Last.Detail);
     }
 
     [Fact]
-    public void Node_keeps_a_veto_for_what_it_does_not_reach()
+    public void Locally_unreachable_server_stays_down_despite_peer_results()
     {
         Probes.Set("s1", ProbeCode.L4CON);
         var check = StartFirstCheck(Samples.Backend);
-        Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down);
-        check.Tell(Duty(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
+        Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Down);
+        check.Tell(Duty(false, new PeerCheckResult(HealthState.Up, "h2", "L4OK")));
         Assert.Equal(HealthState.Down, Expect<HealthMessages.ServerChecked>().State);
 
-        // Reached at last: from now on the others' word counts.
+        // After the first successful probe, the results of the peers apply.
         Probes.Set("s1", ProbeCode.L4OK);
-        Assert.Equal("h2: L4OK", Expect<HealthMessages.ServerChecked>(verdict => verdict.Last.Code == ProbeCode.Unknown).Last.Detail);
+        Assert.Equal("h2: L4OK", Expect<HealthMessages.ServerChecked>(result => result.Last.Code == ProbeCode.Unknown).Last.Detail);
 
-        // Its own traffic does not get there: it looks for itself again.
+        // Local traffic to the server fails, so the node resumes probing.
         Probes.Set("s1", ProbeCode.L4CON);
         check.Tell(new HealthMessages.TrafficErrors("app", "s1", 10));
-        Assert.Equal(ProbeCode.L4CON, Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down).Last.Code);
+        Assert.Equal(ProbeCode.L4CON, Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Down).Last.Code);
     }
 
     [Fact]
-    public void Node_off_duty_probes_when_nobody_on_duty_is_heard()
+    public void Unassigned_node_probes_when_no_assigned_peer_reports()
     {
         var check = StartFirstCheck(Samples.Backend);
-        Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up);
-        check.Tell(Duty(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
-        Expect<HealthMessages.ServerChecked>(verdict => verdict.Last.Code == ProbeCode.Unknown);
+        Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);
+        check.Tell(Duty(false, new PeerCheckResult(HealthState.Up, "h2", "L4OK")));
+        Expect<HealthMessages.ServerChecked>(result => result.Last.Code == ProbeCode.Unknown);
 
         Probes.Set("s1", ProbeCode.L4CON);
         check.Tell(Duty(false, null));
 
-        Assert.Equal(ProbeCode.L4CON, Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down).Last.Code);
+        Assert.Equal(ProbeCode.L4CON, Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Down).Last.Code);
     }
 
     [Fact]
-    public void Node_that_probes_again_goes_on_from_what_it_was_told_last()
+    public void Resumed_probing_continues_from_the_last_peer_result()
     {
         var check = StartFirstCheck(Samples.Backend);
-        Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up);
-        check.Tell(Duty(false, new ReliedVerdict(HealthState.Up, "h2", "L4OK")));
-        Expect<HealthMessages.ServerChecked>(verdict => verdict.Last.Code == ProbeCode.Unknown);
+        Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);
+        check.Tell(Duty(false, new PeerCheckResult(HealthState.Up, "h2", "L4OK")));
+        Expect<HealthMessages.ServerChecked>(result => result.Last.Code == ProbeCode.Unknown);
         Probes.Set("s1", ProbeCode.L4CON);
-        check.Tell(Duty(false, new ReliedVerdict(HealthState.Down, "h2", "L4CON")));
-        Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down);
+        check.Tell(Duty(false, new PeerCheckResult(HealthState.Down, "h2", "L4CON")));
+        Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Down);
 
         check.Tell(Duty(true, null));
 
@@ -115,16 +115,16 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Server_without_a_verdict_of_this_node_is_as_others_found_it()
+    public void Server_without_a_local_result_uses_peer_results()
     {
         var slow = Samples.Backend with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } };
         var health = Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [slow] }, Services.Health, Timings));
 
-        health.Tell(ProbeDutyTests.With("h2:down h3:down", "L4CON"));
-        Assert.Equal("h2: L4CON", Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Down).Last.Detail);
-        health.Tell(ProbeDutyTests.With("h2:down h3:up", "L4OK"));
+        health.Tell(SharedProbingTests.SnapshotWith("h2:down h3:down", "L4CON"));
+        Assert.Equal("h2: L4CON", Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Down).Last.Detail);
+        health.Tell(SharedProbingTests.SnapshotWith("h2:down h3:up", "L4OK"));
 
-        Assert.Equal("h3: L4OK", Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up).Last.Detail);
+        Assert.Equal("h3: L4OK", Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up).Last.Detail);
     }
 
     [Fact]
@@ -132,11 +132,11 @@ public sealed class HealthCheckActorTests : ActorTest
     {
         var rare = Samples.Backend with { Check = Samples.Check with { Inter = TimeSpan.FromHours(1), FastInter = TimeSpan.FromHours(1) } };
         var check = StartFirstCheck(rare);
-        Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.Up);
+        Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);
 
         check.Tell(new HealthMessages.TrafficErrors("app", "s1", 10));
 
-        Assert.Equal("10 errors of traffic in a row", Expect<HealthMessages.ServerChecked>(verdict => verdict.State == HealthState.GoingDown).Last.Detail);
+        Assert.Equal("10 errors of traffic in a row", Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.GoingDown).Last.Detail);
     }
 
     [Theory]
@@ -145,20 +145,20 @@ public sealed class HealthCheckActorTests : ActorTest
     [InlineData(ObserveLayer.Layer7, 0, 3, true)]
     [InlineData(ObserveLayer.Layer7, 3, 2, false)]
     [InlineData(ObserveLayer.None, 3, 3, false)]
-    public void Observed_traffic_tells_at_the_limit(ObserveLayer layer, int errors, int badAnswers, bool tells)
+    public void Observed_traffic_errors_are_reported_at_the_error_limit(ObserveLayer layer, int errors, int badResponses, bool isReported)
     {
         var observed = Samples.Backend with { Check = Samples.Check with { Observe = layer, ErrorLimit = 3 } };
         var handler = Start(ConnectionHandlerActor.Props(observed, DataPlane, Services.Time));
-        var read = new ServerCounters("app", "s1", 0, 0, 0, 0, 0) { ErrorsInARow = errors, BadAnswersInARow = badAnswers };
+        var read = new ServerCounters("app", "s1", 0, 0, 0, 0, 0) { ErrorsInARow = errors, BadAnswersInARow = badResponses };
 
         handler.Tell(new TrafficMessages.CountersRead([read], 0));
         handler.Tell(new TrafficMessages.CountersRead([read], 0));
 
         Expect<TrafficMessages.BackendTraffic>();
-        if (tells)
+        if (isReported)
             Assert.Equal(3, Expect<HealthMessages.TrafficErrors>().Count);
 
-        // Told once for so many, and then no more until there are as many again.
+        // Reported once at the limit, and not again until as many further errors occur.
         Assert.IsType<TrafficMessages.BackendTraffic>(Expect<object>());
     }
 
@@ -171,16 +171,16 @@ public sealed class HealthCheckActorTests : ActorTest
 
         Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, other] }, Services.Health, Timings));
 
-        var verdict = Expect<HealthMessages.ServerChecked>(verdict => verdict.Backend == "other");
-        Assert.Equal(("t1", HealthState.Down, ProbeCode.L7STS), (verdict.Server, verdict.State, verdict.Last.Code));
+        var result = Expect<HealthMessages.ServerChecked>(result => result.Backend == "other");
+        Assert.Equal(("t1", HealthState.Down, ProbeCode.L7STS), (result.Server, result.State, result.Last.Code));
     }
 
     [Fact]
-    public async Task Agents_are_not_all_asked_in_the_same_moment()
+    public async Task Agent_checks_are_staggered()
     {
         var agent = new AgentSettings(null, 9999, TimeSpan.FromSeconds(2), "");
         ServerSettings[] servers = [.. Enumerable.Range(0, 4).Select(i => new ServerSettings($"s{i}", "127.0.0.1", 80, 100, false) { Health = ServerHealthSettings.None with { Agent = agent } })];
-        var starts = new NotedStarts();
+        var starts = new RecordingScheduler();
 
         Start(HealthSupervisor.Props(
             Samples.Settings("h1", []) with { Backends = [Samples.Backend with { Check = null, Servers = [.. servers] }] }, Services.Health with { Checks = starts }, Timings));
@@ -193,7 +193,7 @@ public sealed class HealthCheckActorTests : ActorTest
     [Fact]
     public async Task Reload_of_one_backend_leaves_the_checks_of_others_alone()
     {
-        var starts = new NotedStarts();
+        var starts = new RecordingScheduler();
         var other = Samples.Backend with { Name = "other" };
         var settings = Samples.Settings("h1", []) with { Backends = [Samples.Backend, other] };
         var health = Start(HealthSupervisor.Props(settings, Services.Health with { Checks = starts }, Timings));
@@ -210,45 +210,45 @@ public sealed class HealthCheckActorTests : ActorTest
 
         void Reload(params BackendSettings[] backends)
         {
-            health.Tell(new ReloadMessages.EndBackends(["other"]));
-            Expect<ReloadMessages.BackendsEnded>();
+            health.Tell(new ReloadMessages.StopBackends(["other"]));
+            Expect<ReloadMessages.BackendsStopped>();
             health.Tell(new ReloadMessages.BackendsReplaced(settings with { Backends = [.. backends] }, ["other"]));
         }
     }
 
     [Fact]
-    public void Agent_is_asked_and_its_words_are_told()
+    public void Agent_is_polled_and_its_reply_is_reported()
     {
         var agent = new AgentSettings(null, 9999, TimeSpan.FromMilliseconds(50), "");
         var server = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { Agent = agent } };
         Probes.Agents["s1"] = "up 50%";
         Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend with { Servers = [server] }] }, Services.Health, Timings));
-        Assert.Equal(50, Expect<HealthMessages.AgentSaid>().State.Weight);
+        Assert.Equal(50, Expect<HealthMessages.AgentStateChanged>().State.Weight);
 
         Probes.Agents["s1"] = "stopped#upgrade";
 
-        Assert.Equal("stopped: upgrade", Expect<HealthMessages.AgentSaid>(said => said.State.IsDown).State.Reason);
+        Assert.Equal("stopped: upgrade", Expect<HealthMessages.AgentStateChanged>(said => said.State.IsDown).State.Reason);
     }
 
     [Fact]
-    public async Task Names_that_are_alike_when_joined_by_a_hyphen_have_checks_and_agents_of_their_own()
+    public async Task Names_that_collide_when_hyphenated_get_separate_checks_and_agents()
     {
-        var starts = new NotedStarts();
-        var server = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { Agent = new AgentSettings(null, 9999, Patience, "") } };
+        var starts = new RecordingScheduler();
+        var server = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { Agent = new AgentSettings(null, 9999, TestTimeout, "") } };
         BackendSettings Of(string backend, string name) => Samples.Backend with { Name = backend, Servers = [server with { Name = name }] };
 
         var health = Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Of("web-eu", "1"), Of("web", "eu-1")] }, Services.Health with { Checks = starts }, Timings));
         await UntilAsync(() => starts.All.Count >= 4);
-        health.Tell(new HealthMessages.AgentSaid("web", "eu-1", AgentState.Initial));
+        health.Tell(new HealthMessages.AgentStateChanged("web", "eu-1", AgentState.Initial));
 
-        Expect<HealthMessages.AgentSaid>();
+        Expect<HealthMessages.AgentStateChanged>();
         Assert.Equal((4, 0), (starts.All.Count, starts.Ended));
     }
 
     [Fact]
     public async Task First_probes_are_spread_over_all_backends()
     {
-        var starts = new NotedStarts();
+        var starts = new RecordingScheduler();
 
         Start(HealthSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, Samples.Backend with { Name = "other" }] }, Services.Health with { Checks = starts }, Timings));
 
@@ -256,12 +256,12 @@ public sealed class HealthCheckActorTests : ActorTest
         Assert.Equal([0.25, 0.5, 0.75, 1], starts.All.Select(start => start.Phase).Order());
     }
 
-    private static HealthCheckActor.DutyChanged Duty(bool isOnDuty, ReliedVerdict? relied) => new("s1", new CheckDuty(isOnDuty, relied));
+    private static HealthCheckActor.AssignmentChanged Duty(bool isOnDuty, PeerCheckResult? relied) => new("s1", new ProbeAssignment(isOnDuty, relied));
 
     private IActorRef StartFirstCheck(BackendSettings backend) => Start(HealthCheckActor.Props(backend, [new(backend.Servers[0], default)], Services.Health));
 
-    /// <summary>Takes down how checks begin, and runs none.</summary>
-    private sealed class NotedStarts : ICheckScheduler, IScheduledCheck
+    /// <summary>Records how checks are started, without running them.</summary>
+    private sealed class RecordingScheduler : ICheckScheduler, IScheduledCheck
     {
         private int _ended;
 
@@ -269,13 +269,13 @@ public sealed class HealthCheckActorTests : ActorTest
 
         public int Ended => Volatile.Read(ref _ended);
 
-        public IScheduledCheck Start(CheckSettings check, IProbe probe, CheckStart start, Action<CheckReport> told)
+        public IScheduledCheck Start(CheckSettings check, IProbe probe, CheckStart start, Action<CheckReport> onReport)
         {
             All.Enqueue(start);
             return this;
         }
 
-        public void Suspect(SuspicionEffect effect, string reason)
+        public void OnTrafficError(TrafficErrorAction effect, string reason)
         {
         }
 

@@ -32,10 +32,10 @@ public sealed class LegacyIntentTests
     [Fact]
     public void Leader_does_not_plan_before_the_import()
     {
-        var picture = Pictures.Of(3, Legacy);
+        var picture = Snapshots.Of(3, Legacy);
 
-        Assert.False(PlanningRules.MayPlan(picture, waited: true));
-        Assert.True(PlanningRules.MayPlan(picture with { Intent = Import(OperatorIntent.Empty, Legacy) }, waited: true));
+        Assert.False(PlanningPolicy.MayPlan(picture, waited: true));
+        Assert.True(PlanningPolicy.MayPlan(picture with { Intent = Import(OperatorIntent.Empty, Legacy) }, waited: true));
     }
 
     [Fact]

@@ -26,8 +26,8 @@ public sealed class EligibilityTests
 
         Assert.Equal(["h2", "h3"], site.Ranked("v5"));
         Assert.Equal(["h1", "h2", "h3"], site.Ranked("v4"));
-        Assert.Null(PlanningRules.RefuseMove(site.Picture, FourVips, "v5", "h3"));
-        Assert.Equal("h1 does not have v5 in its configuration", PlanningRules.RefuseMove(site.Picture, FourVips, "v5", "h1"));
+        Assert.Null(PlanningPolicy.ValidateMove(site.Snapshot, FourVips, "v5", "h3"));
+        Assert.Equal("h1 does not have v5 in its configuration", PlanningPolicy.ValidateMove(site.Snapshot, FourVips, "v5", "h1"));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class EligibilityTests
         var site = new MixedSite(Full, Full, NoFrontend);
 
         Assert.All(Full.Vips, vip => Assert.Equal(["h1", "h2"], site.Ranked(vip.Name)));
-        Assert.Equal("h3 lacks a frontend on port 80, backend app", PlanningRules.RefuseMove(site.Picture, Full, "v1", "h3"));
+        Assert.Equal("h3 lacks a frontend on port 80, backend app", PlanningPolicy.ValidateMove(site.Snapshot, Full, "v1", "h3"));
     }
 
     [Fact]
@@ -79,11 +79,11 @@ public sealed class EligibilityTests
         var site = new MixedSite(Full, Full, Full);
         site.Reload(1, MorePorts);
         site.Reload(2, MorePorts);
-        var trigger = PlanningRules.Trigger(site.Input, 1, []);
+        var trigger = PlanningPolicy.Trigger(site.Input, 1, []);
 
-        site.Clock.Pass(CatalogHistory.RolloutTime);
+        site.Clock.Advance(CatalogHistory.RolloutTime);
 
-        Assert.NotEqual(trigger, PlanningRules.Trigger(site.Input, 1, []));
+        Assert.NotEqual(trigger, PlanningPolicy.Trigger(site.Input, 1, []));
         Assert.Equal(2, site.Replan());
         Assert.Equal(["h1", "h2"], site.Ranked("v1"));
     }
@@ -93,11 +93,11 @@ public sealed class EligibilityTests
     {
         var site = new MixedSite(Full, Full, Full);
         site.Reload(1, MorePorts);
-        site.Clock.Pass(CatalogHistory.RolloutTime);
+        site.Clock.Advance(CatalogHistory.RolloutTime);
 
         Assert.Equal(0, site.Replan());
         var served = site.Plan.Rankings.Keys.First(vip => site.Plan.Owner(vip) == "h1");
-        Assert.Equal("h2 lacks a frontend on port 443", PlanningRules.RefuseMove(site.Picture, MorePorts, served, "h2"));
+        Assert.Equal("h2 lacks a frontend on port 443", PlanningPolicy.ValidateMove(site.Snapshot, MorePorts, served, "h2"));
     }
 
     [Fact]
@@ -128,9 +128,9 @@ public sealed class EligibilityTests
     [Fact]
     public void Planner_waits_for_a_catalog_that_is_needed()
     {
-        var picture = new MixedSite(FourVips, Full).Picture;
+        var snapshot = new MixedSite(FourVips, Full).Snapshot;
 
-        Assert.True(picture.IsSettled());
-        Assert.False(picture.Reporting("h2", report => report with { Catalog = null }).IsSettled());
+        Assert.True(snapshot.IsSettled());
+        Assert.False(snapshot.Reporting("h2", report => report with { Catalog = null }).IsSettled());
     }
 }

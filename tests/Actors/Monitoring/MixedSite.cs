@@ -28,18 +28,18 @@ internal sealed class MixedSite
         Replan();
     }
 
-    public HandClock Clock { get; } = new();
+    public ManualClock Clock { get; } = new();
 
     public Plan Plan { get; private set; } = Plan.None;
 
-    public ClusterPicture Picture => Enumerable.Range(0, _settings.Length).Aggregate(
-        Pictures.Of(_settings.Length, Plan),
-        (picture, i) => _settings[i] is { } settings && _histories[i].Update(settings, []) is { } own
-            ? picture.Reporting($"h{i + 1}", report => report with { CatalogHash = own.Hash, Catalog = own.Catalog })
-            : picture);
+    public ClusterSnapshot Snapshot => Enumerable.Range(0, _settings.Length).Aggregate(
+        Snapshots.Of(_settings.Length, Plan),
+        (snapshot, i) => _settings[i] is { } settings && _histories[i].Update(settings, []) is { } own
+            ? snapshot.Reporting($"h{i + 1}", report => report with { CatalogHash = own.Hash, Catalog = own.Catalog })
+            : snapshot);
 
     public PlannerInput Input =>
-        PlanningRules.InputFrom(Picture, _settings[0]!, PlanOrders.Of(Plan), new FlapScores(Full.Placement, Clock), false);
+        PlanningPolicy.InputFrom(Snapshot, _settings[0]!, PlanConstraints.Of(Plan), new FlapScores(Full.Placement, Clock), false);
 
     public string[] Ranked(string vip) => [.. Plan.Rankings[vip].Nodes.Order(StringComparer.Ordinal)];
 

@@ -5,7 +5,7 @@ namespace HaActors.Actors.Tests.Monitoring;
 
 public sealed class NodeProblemsTests
 {
-    private readonly HandClock _clock = new();
+    private readonly ManualClock _clock = new();
     private readonly NodeProblems _problems;
 
     public NodeProblemsTests() => _problems = new NodeProblems(_clock);
@@ -17,7 +17,7 @@ public sealed class NodeProblemsTests
         _problems.Changed += () => changes++;
 
         _problems.Raise("disk", "/var", "first");
-        _clock.Pass(TimeSpan.FromDays(1));
+        _clock.Advance(TimeSpan.FromDays(1));
         _problems.Raise("disk", "/var", "second");
 
         Assert.Equal(new Problem("disk", "/var", ProblemSeverity.Warning, "second", start), Assert.Single(_problems.Current));
@@ -42,11 +42,11 @@ public sealed class NodeProblemsTests
         for (var i = 0; i < 2; i++)
         {
             _problems.Raise("bound", "", "", lifetime: TimeSpan.FromSeconds(10));
-            _clock.Pass(TimeSpan.FromSeconds(9));
+            _clock.Advance(TimeSpan.FromSeconds(9));
             Assert.Single(_problems.Current);
         }
 
-        _clock.Pass(TimeSpan.FromSeconds(1));
+        _clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Empty(_problems.Current);
     }
 

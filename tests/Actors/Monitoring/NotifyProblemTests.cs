@@ -12,13 +12,13 @@ public sealed class NotifyProblemTests : ActorTest
         using var queues = new NotifyQueues(new ProgramRunner());
         Start(NotifyActor.Props(queues, Services.Problems));
 
-        queues.Run("web", "notify-master", ["/bin/false"], [], Patience);
-        queues.Run("web", "notify", ["/bin/true"], [], Patience);
-        queues.Run("web", "notify", ["/bin/false"], [], Patience);
+        queues.Run("web", "notify-master", ["/bin/false"], [], TestTimeout);
+        queues.Run("web", "notify", ["/bin/true"], [], TestTimeout);
+        queues.Run("web", "notify", ["/bin/false"], [], TestTimeout);
         Expect<EventMessages.NotifyFailed>(failed => failed.Text.StartsWith("notify failed", StringComparison.Ordinal));
         Assert.Equal(["web", "web notify"], Services.Problems.Current.Select(problem => problem.Subject));
 
-        queues.Run("web", "notify-backup", ["/bin/true"], [], Patience);
+        queues.Run("web", "notify-backup", ["/bin/true"], [], TestTimeout);
         await UntilAsync(() => Services.Problems.Current is [{ Subject: "web notify" }]);
     }
 }

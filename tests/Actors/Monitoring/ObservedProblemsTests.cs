@@ -15,10 +15,10 @@ public sealed class ObservedProblemsTests
 {
     private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(3));
 
-    private static readonly ClusterPicture Healthy = Enumerable.Range(1, 3).Aggregate(
-        Pictures.Of(3), (picture, i) => Observing(picture.Owning($"h{i}", $"v{i}"), $"h{i}", wire => wire with { Addresses = [$"10.0.0.{i}"] }));
+    private static readonly ClusterSnapshot Healthy = Enumerable.Range(1, 3).Aggregate(
+        Snapshots.Of(3), (snapshot, i) => Observing(snapshot.Owning($"h{i}", $"v{i}"), $"h{i}", wire => wire with { Addresses = [$"10.0.0.{i}"] }));
 
-    private readonly HandClock _clock = new();
+    private readonly ManualClock _clock = new();
     private readonly OwnerConflicts _conflicts = new();
 
     private WireView _wire = new(
@@ -38,10 +38,10 @@ public sealed class ObservedProblemsTests
     [Fact]
     public void Second_owner_is_bad_only_after_the_time_of_a_planned_move()
     {
-        var picture = Healthy.Owning("h2", "v1", "v2");
-        Assert.Empty(After(0.3, picture));
+        var snapshot = Healthy.Owning("h2", "v1", "v2");
+        Assert.Empty(After(0.3, snapshot));
 
-        var row = Assert.Single(After(0.4, picture));
+        var row = Assert.Single(After(0.4, snapshot));
         Assert.Equal(("several-owners", ProblemSeverity.Bad, "v1"), (row.Kind, row.Severity, Assert.Single(row.Vips)));
         Assert.StartsWith("several owners of v1: h1, h2.", row.Text);
         Assert.Empty(After(0, Healthy));
@@ -51,15 +51,15 @@ public sealed class ObservedProblemsTests
     public void Last_claim_of_a_dead_node_is_not_a_second_owner()
     {
         _wire = _wire with { Peers = [new(["10.0.0.3"], HeartbeatReception.Silent) { Since = 5 }] };
-        var picture = Observing(Healthy.Owning("h1", "v1", "v3"), "h1", wire => wire with { Silent = ["10.0.0.3"] });
+        var snapshot = Observing(Healthy.Owning("h1", "v1", "v3"), "h1", wire => wire with { Silent = ["10.0.0.3"] });
 
-        Assert.StartsWith("no heartbeats from h3 arrive at h1.", Assert.Single(After(1, picture)).Text);
+        Assert.StartsWith("no heartbeats from h3 arrive at h1.", Assert.Single(After(1, snapshot)).Text);
     }
 
     [Theory]
     [InlineData("10.0.0.3", "several owners of v2: h2, h3.")]
     [InlineData("02:00:00:00:00:ee", "several owners of v2: 02:00:00:00:00:ee, h2.")]
-    public void Rival_that_another_node_observes_is_shown(string address, string text) =>
+    public void Address_conflict_seen_by_another_node_is_shown(string address, string text) =>
         Assert.StartsWith(text, Assert.Single(After(0, Observing(Healthy, "h2", wire => wire with { Rivals = [new("v2", address)] }))).Text);
 
     [Fact]
@@ -69,21 +69,21 @@ public sealed class ObservedProblemsTests
     [Fact]
     public void Silence_of_a_node_that_stops_or_takes_part_in_no_election_is_no_problem()
     {
-        var picture = Observing(Healthy, "h1", wire => wire with { Silent = ["10.0.0.3"] });
+        var snapshot = Observing(Healthy, "h1", wire => wire with { Silent = ["10.0.0.3"] });
 
-        Assert.Empty(After(0, picture.Reporting("h3", report => report with { Drained = true })));
-        Assert.Empty(After(0, Observing(picture, "h3", wire => wire with { Addresses = [] })));
+        Assert.Empty(After(0, snapshot.Reporting("h3", report => report with { Drained = true })));
+        Assert.Empty(After(0, Observing(snapshot, "h3", wire => wire with { Addresses = [] })));
     }
 
     [Fact]
     public void Node_behind_a_blocked_cluster_port_still_owns_its_VIPs()
     {
-        var removed = Healthy.With(AbsenceTable.Empty.Saying("h3", "127.77.0.13:1", false, DateTimeOffset.UnixEpoch))
+        var removed = Healthy.With(AbsenceTable.Empty.WithLocalEntry("h3", "127.77.0.13:1", false, DateTimeOffset.UnixEpoch))
             .With(Healthy.View with { Nodes = Healthy.View.Nodes.Remove("h3") });
-        foreach (var picture in new[] { Healthy.With("h3", node => node with { Reachable = false }), removed })
+        foreach (var snapshot in new[] { Healthy.With("h3", node => node with { Reachable = false }), removed })
         {
-            Assert.StartsWith("h3 is running, but its cluster port cannot be reached.", Assert.Single(After(10, picture)).Text);
-            Assert.Equal(["h1", "h2", "h3"], Owners(picture));
+            Assert.StartsWith("h3 is running, but its cluster port cannot be reached.", Assert.Single(After(10, snapshot)).Text);
+            Assert.Equal(["h1", "h2", "h3"], Owners(snapshot));
         }
     }
 
@@ -102,28 +102,28 @@ public sealed class ObservedProblemsTests
     [InlineData(1, false)]
     [InlineData(5, true)]
     public void Node_outside_the_cluster_warns_after_the_time_to_join(int seconds, bool warns) => Assert.Equal(
-        warns, NetworkProblems.Rows(Observe(ClusterPicture.Empty(Healthy.View.Self)), TimeSpan.FromSeconds(seconds)).Any(row => row.Kind == "not-a-member"));
+        warns, NetworkProblems.Rows(Observe(ClusterSnapshot.Empty(Healthy.View.Self)), TimeSpan.FromSeconds(seconds)).Any(row => row.Kind == "not-a-member"));
 
     [Fact]
     public void Owner_that_alone_finds_all_servers_down_is_bad()
     {
-        var picture = new[] { ("h1", "up"), ("h2", "down") }.Aggregate(
+        var snapshot = new[] { ("h1", "up"), ("h2", "down") }.Aggregate(
             Healthy, (merged, each) => merged.With(new ClusterMessages.HealthReport(each.Item1, 1, 1, "app", [new("s1", each.Item2, "", "", 0, 0)])));
 
-        Assert.StartsWith("h2 owns v2 but has no usable server of app", Assert.Single(After(0, picture)).Text);
+        Assert.StartsWith("h2 owns v2 but has no usable server of app", Assert.Single(After(0, snapshot)).Text);
     }
 
     [Fact]
     public void Owner_that_lacks_a_frontend_is_bad_and_one_that_awaits_a_rollout_is_a_warning()
     {
         var site = new MixedSite(MixedSite.Full, MixedSite.Full, MixedSite.NoFrontend);
-        var row = Assert.Single(OwnerProblems.Rows(Observe(site.Picture.Owning("h1").Owning("h2").Owning("h3", "v1"))), each => each.Kind == "incomplete-owner");
+        var row = Assert.Single(OwnerProblems.Rows(Observe(site.Snapshot.Owning("h1").Owning("h2").Owning("h3", "v1"))), each => each.Kind == "incomplete-owner");
         Assert.Equal(ProblemSeverity.Bad, row.Severity);
         Assert.StartsWith("h3 owns v1 but lacks a frontend on port 80", row.Text);
 
         site = new MixedSite(MixedSite.Full, MixedSite.Full);
         site.Reload(1, MixedSite.MorePorts);
-        Assert.Equal(ProblemSeverity.Warning, Assert.Single(OwnerProblems.Rows(Observe(site.Picture))).Severity);
+        Assert.Equal(ProblemSeverity.Warning, Assert.Single(OwnerProblems.Rows(Observe(site.Snapshot))).Severity);
     }
 
     [Fact]
@@ -148,19 +148,19 @@ public sealed class ObservedProblemsTests
         Assert.StartsWith("the configuration of h3 differs from that of h1 in ha.vips.v1.id, ha.vips.v2. ", Assert.Single(comparison.Rows(seen)).Text);
     }
 
-    private static ClusterPicture Observing(ClusterPicture picture, string node, Func<StatusMessages.WireReport, StatusMessages.WireReport> change) =>
-        picture.Reporting(node, report => report with { Observed = change(report.Observed ?? new([], [], [], [])) });
+    private static ClusterSnapshot Observing(ClusterSnapshot snapshot, string node, Func<StatusMessages.WireReport, StatusMessages.WireReport> change) =>
+        snapshot.Reporting(node, report => report with { Observed = change(report.Observed ?? new([], [], [], [])) });
 
-    private Observation Observe(ClusterPicture picture) => new(Settings, picture, _wire, _clock);
+    private Observation Observe(ClusterSnapshot snapshot) => new(Settings, snapshot, _wire, _clock);
 
-    private IEnumerable<string> Owners(ClusterPicture picture) => ObservedOwners
-        .Complete(ClusterTables.Vips(Settings, picture, new Dictionary<string, VipMessages.VipStateChanged>()).Rows, Observe(picture)).Select(row => row.Owner);
+    private IEnumerable<string> Owners(ClusterSnapshot snapshot) => ObservedOwners
+        .Complete(ClusterTables.Vips(Settings, snapshot, new Dictionary<string, VipMessages.VipStateChanged>()).Rows, Observe(snapshot)).Select(row => row.Owner);
 
-    private List<StatusMessages.ProblemRow> After(double seconds, ClusterPicture picture)
+    private List<StatusMessages.ProblemRow> After(double seconds, ClusterSnapshot snapshot)
     {
-        _conflicts.Update(picture, _clock.GetTimestamp());
-        _clock.Pass(TimeSpan.FromSeconds(seconds));
-        var seen = Observe(picture);
+        _conflicts.Update(snapshot, _clock.GetTimestamp());
+        _clock.Advance(TimeSpan.FromSeconds(seconds));
+        var seen = Observe(snapshot);
         return [.. _conflicts.Rows(seen), .. OwnerProblems.Rows(seen), .. NetworkProblems.Rows(seen, TimeSpan.Zero)];
     }
 }

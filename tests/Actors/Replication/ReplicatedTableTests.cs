@@ -79,7 +79,7 @@ public sealed class ReplicatedTableTests : ActorTest
         var before = Expect<ReplicationMessages.Ack>().Session;
 
         Services.Bans.Capacity = 10;
-        bans.Tell(BanActor.Forget.Instance);
+        bans.Tell(BanActor.ExpireBans.Instance);
         bans.Tell(Page());
 
         Assert.NotEqual(before, Expect<ReplicationMessages.Ack>().Session);
@@ -90,7 +90,7 @@ public sealed class ReplicatedTableTests : ActorTest
     {
         var context = Replication with { Settings = new ReplicationSettings { MaxBacklogBytes = 1 } };
         var bans = Start(BanActor.Props(context, Services.Bans, DataPlane.Guard.Bans, null));
-        bans.Tell(Picture(2, Plan.None));
+        bans.Tell(CreateSnapshot(2, Plan.None));
 
         Ban(bans, "192.0.2.1/32");
 
@@ -102,13 +102,13 @@ public sealed class ReplicatedTableTests : ActorTest
     {
         var limit = new LimitSettings(
             "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
-        var table = DataPlane.Guard.Renew("www", [limit with { Size = 64 }]).Single();
+        var table = DataPlane.Guard.UpdateLimits("www", [limit with { Size = 64 }]).Single();
         for (var i = 0u; i < 200; i++)
             table.Count(new LimitSource(i, 0), Environment.TickCount64, 1);
 
         Start(LimitActor.Props(Replication, DataPlane.Guard, Timings.ReportInterval));
 
-        Assert.Contains("ha.frontends.www.limits.r.size", Expect<EventMessages.Warned>().Text);
+        Assert.Contains("ha.frontends.www.limits.r.size", Expect<EventMessages.WarningRaised>().Text);
         Assert.Equal("table-full", Assert.Single(Services.Problems.Current).Kind);
     }
 
@@ -119,7 +119,7 @@ public sealed class ReplicatedTableTests : ActorTest
 
         Start(StickTableActor.Props(Replication, DataPlane, Timings.StickInterval)).Tell(StickTableActor.CheckSizes.Instance);
 
-        Assert.Contains("ha.backends.app.stick-table.size", Expect<EventMessages.Warned>().Text);
+        Assert.Contains("ha.backends.app.stick-table.size", Expect<EventMessages.WarningRaised>().Text);
     }
 
     private static ReplicationMessages.Page Page(params string[] lines) => new(1, 5, Encoding.UTF8.GetBytes(string.Join('\n', lines)));

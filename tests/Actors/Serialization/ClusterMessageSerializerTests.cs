@@ -26,7 +26,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     public static TheoryData<string, object> Messages { get; } = new()
     {
         { "NR1", new ClusterMessages.NodeReport("h1", 7, 8, 1, 2, "akka.tcp://ha@10.0.0.1:4053", 100, true, ["app"], [new("web", 5, "priority")], new(3, 4, 5, ["h3"], ["mail"]), ["uplink"]) },
-        { "NR1", new ClusterMessages.NodeReport("h1", 7, 8, 1, 2, "", 100, true, [], []) { Seats = [new("web", new KeeperRoute("h1", "10.77.0.11", ""), 0x0242_0a4d_000b)], Kept = ["mail"] } },
+        { "NR1", new ClusterMessages.NodeReport("h1", 7, 8, 1, 2, "", 100, true, [], []) { Seats = [new("web", new NodeRoute("h1", "10.77.0.11", ""), 0x0242_0a4d_000b)], Kept = ["mail"] } },
         {
             "NR1", new ClusterMessages.NodeReport("h1", 7, 8, 1, 2, "", 100, true, [], [])
             {
@@ -59,10 +59,10 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         { "OT1", new HandoverMessages.OfferTaken("web", "h2") },
         { "OT1", new HandoverMessages.OfferTaken("web", "h2") { Declined = true } },
         { "AH1", new HandoverMessages.AskHandOver("web", 3, "h2") },
-        { "HO1", new HandoverMessages.HandOverReady("web", 3, new KeeperRoute("h1", "10.77.0.11", "fe80::1")) },
+        { "HO1", new HandoverMessages.HandOverReady("web", 3, new NodeRoute("h1", "10.77.0.11", "fe80::1")) },
         { "HO1", new HandoverMessages.HandOverReady("web", 3, null) },
         { "VT1", new HandoverMessages.VipTaken("web", "h2", null) },
-        { "KE1", new HandoverMessages.KeepingEnded("web", "h1", new KeeperRoute("h3", "10.77.0.13", "")) },
+        { "KE1", new HandoverMessages.KeepingEnded("web", "h1", new NodeRoute("h3", "10.77.0.13", "")) },
     };
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -78,12 +78,12 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         var batches = OverrideTable.Batches(entries).ToArray();
 
         Assert.Equal(entries, batches.SelectMany(batch => batch.Entries));
-        // Akka's maximum-frame-size, less what it adds.
+        // Akka's maximum-frame-size minus its overhead.
         Assert.All(batches, batch => Assert.InRange(_serializer.ToBinary(batch).Length, 1, 120_000));
     }
 
     [Fact]
-    public void Verdicts_on_a_thousand_servers_arrive_in_messages_that_fit_in_frames()
+    public void Health_of_1000_servers_is_split_into_messages_that_fit_in_a_frame()
     {
         var (name, detail) = (new string('n', 59), new string('"', 155));
         HealthMessages.BackendServer[] servers =
@@ -92,19 +92,19 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
                 $"{name}{i:D4}", $"{new string('h', 253)}:65535", 256, HealthState.GoingDown, new ProbeResult(ProbeCode.PROCTOUT, detail, TimeSpan.MaxValue), DateTimeOffset.MaxValue)),
         ];
 
-        var picture = Pictures.Of(2);
+        var snapshot = Snapshots.Of(2);
         foreach (var count in new[] { 1000, 170 })
         {
             var changed = new HealthMessages.BackendChanged(name, true, [.. servers.Take(count)]);
-            foreach (var report in LocalFacts.Initial(Samples.Settings("h2", [])).HealthReports(changed, 1, 2000 - count))
+            foreach (var report in LocalNodeState.Initial(Samples.Settings("h2", [])).HealthReports(changed, 1, 2000 - count))
             {
                 var bytes = _serializer.ToBinary(report);
-                // Akka's maximum-frame-size, less what it adds.
+                // Akka's maximum-frame-size minus its overhead.
                 Assert.InRange(bytes.Length, 1, 120_000);
-                picture = picture.With(Assert.IsType<ClusterMessages.HealthReport>(_serializer.FromBinary(bytes, "HR1")));
+                snapshot = snapshot.With(Assert.IsType<ClusterMessages.HealthReport>(_serializer.FromBinary(bytes, "HR1")));
             }
 
-            Assert.Equal(count, servers.Count(server => picture.Health.Of("h2", name, server.Server)?.Check == "PROCTOUT"));
+            Assert.Equal(count, servers.Count(server => snapshot.Health.Of("h2", name, server.Server)?.Check == "PROCTOUT"));
         }
     }
 
@@ -123,7 +123,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     [Fact]
     public void Plan_survives_the_round_trip()
     {
-        var world = Worlds.Of(3, 6) with { Pins = Plan.None.Pins.Add("v1", "h2"), Drains = Plan.None.Drains.Add("h3"), Now = DateTimeOffset.UnixEpoch.AddDays(1) };
+        var world = PlannerInputs.Of(3, 6) with { Pins = Plan.None.Pins.Add("v1", "h2"), Drains = Plan.None.Drains.Add("h3"), Now = DateTimeOffset.UnixEpoch.AddDays(1) };
         var made = PlacementPlanner.Make(world);
         var plan = made with { Rankings = made.Rankings.SetItem("v2", made.Rankings["v2"] with { IsRelief = true }) };
 
@@ -139,33 +139,33 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     public void Plan_and_report_of_the_largest_site_fit_in_a_frame()
     {
         var (nodes, vips) = (new string('n', 60), new string('v', 59));
-        var world = Worlds.Of(0, 0) with
+        var world = PlannerInputs.Of(0, 0) with
         {
-            Nodes = [.. Enumerable.Range(0, 64).Select(i => Worlds.Node($"{nodes}{i:D2}"))],
+            Nodes = [.. Enumerable.Range(0, 64).Select(i => PlannerInputs.Node($"{nodes}{i:D2}"))],
             Vips = [.. Enumerable.Range(0, 1000).Select(i => Samples.Vip($"{vips}{i:D4}"))],
         };
         var plan = PlacementPlanner.Make(world);
         var report = new ClusterMessages.NodeReport(
             nodes, 1, 1, 1, 1, "", 100, false, [], [.. plan.Rankings.Select(pair => new ClusterMessages.OwnedVip(pair.Key, long.MaxValue, pair.Value.Reason))]);
 
-        Assert.True(((Plan)Sent(plan)).SamePlacement(plan));
-        Assert.Equal(report.Owned.AsEnumerable(), ((ClusterMessages.NodeReport)Sent(report)).Owned);
+        Assert.True(((Plan)RoundTrip(plan)).SamePlacement(plan));
+        Assert.Equal(report.Owned.AsEnumerable(), ((ClusterMessages.NodeReport)RoundTrip(report)).Owned);
 
-        object Sent(object message)
+        object RoundTrip(object message)
         {
             var bytes = _serializer.ToBinary(message);
-            // Akka's maximum-frame-size, less what it adds.
+            // Akka's maximum-frame-size minus its overhead.
             Assert.InRange(bytes.Length, 1, 120_000);
             return _serializer.FromBinary(bytes, _serializer.Manifest(message));
         }
     }
 
     [Fact]
-    public void Few_packed_bytes_do_not_fill_the_memory() => Assert.IsType<ClusterMessages.Unreadable>(
-        _serializer.FromBinary(PackedBytes.Pack(new byte[ClusterMessageSerializer.LargestBody + 1]), "PL2"));
+    public void Compressed_body_that_expands_beyond_the_limit_is_rejected() => Assert.IsType<ClusterMessages.Unreadable>(
+        _serializer.FromBinary(BrotliCodec.Compress(new byte[ClusterMessageSerializer.MaxBodyBytes + 1]), "PL2"));
 
     [Fact]
-    public void Messages_of_earlier_nodes_without_later_parts_are_read()
+    public void Messages_of_older_versions_without_newer_fields_are_read()
     {
         const string Report = """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":1,"drained":false,"failedBackends":[],"owned":[]}""";
         const string Body = """{"epoch":1,"leader":"l","nodes":["h1"],"vips":[{"name":"v","ranks":"AA==","reason":""}],"pins":{}}""";
@@ -203,13 +203,13 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     [InlineData("NR1", """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":1,"drained":false,"failedBackends":[],"owned":[null]}""")]
     [InlineData("NR1", """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":-1,"drained":false,"failedBackends":[],"owned":[]}""")]
     [InlineData("PV1", "{\"vip\":\"\ud800\",\"node\":\"h1\"")]
-    public void Unreadable_bytes_are_no_error(string manifest, string body) =>
+    public void Invalid_body_is_unreadable_and_does_not_throw(string manifest, string body) =>
         Assert.IsType<ClusterMessages.Unreadable>(_serializer.FromBinary(Encoding.UTF8.GetBytes(body), manifest));
 
     [Fact]
     public void Oversize_body_is_not_read()
     {
-        var padded = """{"vip":"v","node":"h1"}""".PadRight(ClusterMessageSerializer.LargestBody + 1);
+        var padded = """{"vip":"v","node":"h1"}""".PadRight(ClusterMessageSerializer.MaxBodyBytes + 1);
 
         Assert.IsType<ClusterMessages.Unreadable>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded), "PV1"));
         Assert.IsType<ClusterMessages.PinVip>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded[..^1]), "PV1"));
@@ -217,7 +217,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void Damaged_message_is_read_or_refused_and_never_an_error(string manifest, object message)
+    public void Corrupted_message_never_throws(string manifest, object message)
     {
         var random = new Random(4711);
         for (var i = 0; i < 5000; i++)
@@ -232,7 +232,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void Truncated_message_is_no_error(string manifest, object message)
+    public void Truncated_message_is_unreadable_and_does_not_throw(string manifest, object message)
     {
         var bytes = _serializer.ToBinary(message);
 

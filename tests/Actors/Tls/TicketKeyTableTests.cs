@@ -8,7 +8,7 @@ public sealed class TicketKeyTableTests
 {
     private static readonly TimeSpan Period = TimeSpan.FromHours(1);
 
-    private readonly HandClock _clock = new();
+    private readonly ManualClock _clock = new();
     private readonly TicketKeyRing _ring = new();
     private readonly TicketKeyRing _peerRing = new();
     private readonly TicketKeyTable _table;
@@ -38,7 +38,7 @@ public sealed class TicketKeyTableTests
     [Fact]
     public void Peer_has_a_key_before_it_is_used()
     {
-        _clock.Pass(Period);
+        _clock.Advance(Period);
         _table.Advance(Period);
         Assert.True(Has(_peerRing, _ring.Current));
         Assert.NotEqual(_ring.Current.Id, _peerRing.Current.Id);
@@ -60,7 +60,7 @@ public sealed class TicketKeyTableTests
         var old = _ring.Current;
         _peer.Merge(_table.Advance(10 * Period));
         Assert.True(Has(_ring, old));
-        _clock.Pass(9 * Period);
+        _clock.Advance(9 * Period);
         _peer.Advance(Period);
         Assert.True(Has(_peerRing, _ring.Current));
     }
@@ -79,7 +79,7 @@ public sealed class TicketKeyTableTests
 
     private void Pass(TimeSpan time)
     {
-        _clock.Pass(time);
+        _clock.Advance(time);
         _peer.Merge(_table.Advance(Period));
         _peer.Advance(Period);
     }

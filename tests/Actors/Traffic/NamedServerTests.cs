@@ -17,7 +17,7 @@ public sealed class NamedServerTests : ActorTest
     private static readonly ServerPool Former = new("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", new IPEndPoint(IPAddress.Loopback, 80), 100)]);
 
     [Fact]
-    public async Task Server_is_used_at_the_address_that_its_name_has()
+    public async Task Server_address_follows_name_resolution()
     {
         Start(Backend(check: null));
 
@@ -28,7 +28,7 @@ public sealed class NamedServerTests : ActorTest
     }
 
     [Fact]
-    public async Task Last_address_serves_on_while_the_name_does_not_resolve()
+    public async Task Last_address_stays_in_use_while_the_name_does_not_resolve()
     {
         Names.Set("web.example", "10.77.0.12");
         Start(Backend(check: null));
@@ -45,7 +45,7 @@ public sealed class NamedServerTests : ActorTest
     {
         DataPlane.Pools["app"] = Former;
         Names.Set("web.example", "10.77.0.12", "no name server");
-        Services.Verdicts.Remember(Web, Verdict(HealthState.Up));
+        Services.HealthStates.Set(Web, CheckResult(HealthState.Up));
 
         Start(Backend(Samples.Check));
 
@@ -57,7 +57,7 @@ public sealed class NamedServerTests : ActorTest
     public void Former_pool_stays_until_the_name_has_been_looked_up()
     {
         DataPlane.Pools["app"] = Former;
-        Services.Verdicts.Remember(Web, Verdict(HealthState.Up));
+        Services.HealthStates.Set(Web, CheckResult(HealthState.Up));
         Start(Backend(Samples.Check));
 
         var first = Expect<HealthMessages.BackendChanged>();
@@ -72,10 +72,10 @@ public sealed class NamedServerTests : ActorTest
     }
 
     [Fact]
-    public void Name_that_is_found_before_another_changes_nothing_for_that_one()
+    public void Resolving_one_name_does_not_affect_a_server_that_is_still_resolving()
     {
         var backend = Start(Backend(Samples.Check, Web, new ServerSettings("s2", "slow.example", 80, 100, false)));
-        backend.Tell(Verdict(HealthState.Up));      // a restarted actor would not know it
+        backend.Tell(CheckResult(HealthState.Up));      // a restarted actor would not know it
         Names.Set("web.example", "10.77.0.12");
 
         HealthMessages.BackendChanged changed;
@@ -91,6 +91,6 @@ public sealed class NamedServerTests : ActorTest
     private Task InUseAsync(string address) => UntilAsync(() =>
         DataPlane.Pools.TryGetValue("app", out var pool) && pool.Servers is [var server] && server.Endpoint.Address.ToString() == address);
 
-    private static HealthMessages.ServerChecked Verdict(HealthState state) =>
+    private static HealthMessages.ServerChecked CheckResult(HealthState state) =>
         new("app", "s1", state, new ProbeResult(ProbeCode.L4OK, "", TimeSpan.Zero), DateTimeOffset.UnixEpoch);
 }

@@ -5,10 +5,10 @@ namespace HaActors.Actors.Tests.Traffic;
 
 public sealed class ServerHistoryTests
 {
-    private readonly HandClock _clock = new();
+    private readonly ManualClock _clock = new();
 
     [Fact]
-    public void Time_without_service_adds_up_over_all_of_its_downs()
+    public void Downtime_accumulates_over_all_outages()
     {
         var history = ServerHistory.After(null, true, _clock);
         Assert.Equal((0, TimeSpan.Zero), (history.Downs, history.DownTime(_clock)));
@@ -19,21 +19,21 @@ public sealed class ServerHistoryTests
 
         history = After(history, seconds: 1, serves: true);
         history = After(history, seconds: 100, serves: false);
-        _clock.Pass(TimeSpan.FromSeconds(5));
+        _clock.Advance(TimeSpan.FromSeconds(5));
         Assert.Equal((2, TimeSpan.FromSeconds(9), TimeSpan.FromSeconds(5)), (history.Downs, history.DownTime(_clock), _clock.GetElapsedTime(history.Changed)));
     }
 
     [Fact]
-    public void Server_that_is_first_seen_down_has_not_gone_down()
+    public void Initial_down_state_is_not_counted_as_a_transition()
     {
         var history = ServerHistory.After(null, false, _clock);
-        _clock.Pass(TimeSpan.FromSeconds(2));
+        _clock.Advance(TimeSpan.FromSeconds(2));
         Assert.Equal((0, TimeSpan.FromSeconds(2)), (history.Downs, history.DownTime(_clock)));
     }
 
     private ServerHistory After(ServerHistory history, int seconds, bool serves)
     {
-        _clock.Pass(TimeSpan.FromSeconds(seconds));
+        _clock.Advance(TimeSpan.FromSeconds(seconds));
         return ServerHistory.After(history, serves, _clock);
     }
 }

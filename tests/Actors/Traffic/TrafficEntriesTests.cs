@@ -7,10 +7,10 @@ namespace HaActors.Actors.Tests.Traffic;
 public sealed class TrafficEntriesTests
 {
     [Fact]
-    public void Entries_of_a_backend_are_made_anew_only_while_it_is_used()
+    public void Entries_are_rebuilt_only_while_the_backend_has_traffic()
     {
         var entries = new TrafficEntries();
-        var said = new TrafficMessages.BackendTraffic("app", [new TrafficMessages.ServerTraffic("s1", 0, 0)]);
+        var traffic = new TrafficMessages.BackendTraffic("app", [new TrafficMessages.ServerTraffic("s1", 0, 0)]);
         var unused = Read(new ServerCounters("app", "s1", 0, 0, 0, 0, 0));
 
         var first = Next(unused);
@@ -20,7 +20,7 @@ public sealed class TrafficEntriesTests
         Assert.Equal(first, Next(unused));
 
         IReadOnlyCollection<ClusterMessages.ServerSessions> Next(DataPlaneCounters counters) =>
-            entries.Of([said], counters).Single(each => each.Backend == "app").Entries;
+            entries.Of([traffic], counters).Single(each => each.Backend == "app").Entries;
     }
 
     private static DataPlaneCounters Read(ServerCounters server, long rate = 0) => new([], [new BackendCounters("app", 0) { Rate = rate, Servers = [server] }]);

@@ -21,9 +21,9 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Refused_listener_is_one_sentence()
+    public void Listen_failure_is_reported_with_its_message()
     {
-        DataPlane.Refusal = new ListenException("0.0.0.0:80 is in use", 98);
+        DataPlane.ListenError = new ListenException("0.0.0.0:80 is in use", 98);
 
         Start(Traffic());
 
@@ -42,19 +42,19 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Frontend_that_cannot_be_opened_after_a_drain_is_opened_when_it_can()
+    public async Task Frontend_that_fails_to_reopen_after_a_drain_is_retried()
     {
         var traffic = Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
         traffic.Tell(Drained(true));
         await UntilAsync(() => DataPlane.Frontends.IsEmpty);
 
-        DataPlane.Refusal = new ListenException("0.0.0.0:80 is in use", 98);
+        DataPlane.ListenError = new ListenException("0.0.0.0:80 is in use", 98);
         traffic.Tell(Drained(false));
-        Assert.Equal("cannot listen: 0.0.0.0:80 is in use", Expect<TrafficMessages.FrontendRemarked>().Text);
+        Assert.Equal("cannot listen: 0.0.0.0:80 is in use", Expect<TrafficMessages.FrontendWarning>().Text);
 
-        DataPlane.Refusal = null;
-        Assert.Equal("listens again", Expect<TrafficMessages.FrontendRemarked>().Text);
+        DataPlane.ListenError = null;
+        Assert.Equal("listens again", Expect<TrafficMessages.FrontendWarning>().Text);
         Assert.Equal("www", Assert.Single(DataPlane.Frontends).Key);
     }
 
@@ -73,7 +73,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Pool_of_a_former_actor_system_stays_in_force_until_there_is_a_verdict()
+    public void Pool_of_a_previous_actor_system_stays_active_until_checks_decide()
     {
         var former = new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", new IPEndPoint(IPAddress.Loopback, 80), 100)]);
         DataPlane.Pools["app"] = former;
@@ -89,7 +89,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task First_clients_are_sent_to_servers_that_nobody_has_judged_yet()
+    public async Task Unchecked_servers_receive_clients_at_startup()
     {
         var traffic = Start(Traffic());
         await PoolAsync(pool => pool.Servers.Length == 2);
@@ -102,7 +102,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Disabled_server_serves_once_an_operator_says_so()
+    public async Task Disabled_server_serves_once_an_operator_enables_it()
     {
         var servers = Samples.Backend.Servers;
         var prepared = Samples.Backend with { Check = null, Servers = [servers[0], servers[1] with { Disabled = true }] };
@@ -116,7 +116,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Server_goes_where_operators_and_the_agent_send_the_one_that_it_tracks()
+    public async Task Tracking_server_inherits_the_admin_and_agent_state_of_the_tracked_one()
     {
         var trackers = Samples.Backend with { Name = "app-tls", Check = null, Servers = [.. Samples.Backend.Servers.Select(Tracking)] };
         var traffic = Start(TrafficSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, trackers] }, Services.Traffic, Timings));
@@ -129,9 +129,9 @@ public sealed class TrafficSupervisorTests : ActorTest
         traffic.Tell(OverrideTable.Empty);
         await PoolAsync(pool => pool.Servers.Length == 2, "app-tls");
 
-        traffic.Tell(new HealthMessages.AgentSaid("app", "s2", AgentState.Initial.After("drain")));
+        traffic.Tell(new HealthMessages.AgentStateChanged("app", "s2", AgentState.Initial.After("drain")));
         Assert.Equal("s2", Assert.Single((await PoolAsync(pool => pool.Servers is [{ Name: "s1" }], "app-tls")).BoundOnly).Name);
-        traffic.Tell(new HealthMessages.AgentSaid("app", "s2", AgentState.Initial.After("ready 50% down")));
+        traffic.Tell(new HealthMessages.AgentStateChanged("app", "s2", AgentState.Initial.After("ready 50% down")));
         Assert.Empty((await PoolAsync(pool => pool.BoundOnly.IsEmpty, "app-tls")).BoundOnly);
 
         static ServerSettings Tracking(ServerSettings server) =>
@@ -151,22 +151,22 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Clients_that_wait_for_descriptors_are_told_of_once()
+    public void Descriptor_shortage_is_reported_once()
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
 
         DataPlane.FullPauses = 1;
-        Assert.Equal("clients wait: all 300 places are taken, as this process may have 1024 descriptors", Expect<TrafficMessages.FrontendRemarked>().Text);
+        Assert.Equal("clients wait: all 300 places are taken, as this process may have 1024 descriptors", Expect<TrafficMessages.FrontendWarning>().Text);
 
         DataPlane.FullPauses = 2;
         DataPlane.Servers = [Counters("s1", sessions: 3, total: 10)];
         Assert.IsType<TrafficMessages.BackendTraffic>(
-            Expect<object>(said => said is TrafficMessages.FrontendRemarked or TrafficMessages.BackendTraffic { Servers: [{ Total: 10 }, ..] }));
+            Expect<object>(message => message is TrafficMessages.FrontendWarning or TrafficMessages.BackendTraffic { Servers: [{ Total: 10 }, ..] }));
     }
 
     [Fact]
-    public void Clients_that_the_kernel_does_not_answer_are_told_of()
+    public void Full_accept_queue_is_reported()
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
@@ -175,11 +175,11 @@ public sealed class TrafficSupervisorTests : ActorTest
 
         Assert.Equal(
             "new clients get no answer: 4096 wait already, the most that net.core.somaxconn allows; 0 of maxconn = 2000 are open",
-            Expect<TrafficMessages.FrontendRemarked>().Text);
+            Expect<TrafficMessages.FrontendWarning>().Text);
     }
 
     [Fact]
-    public void Clients_that_gave_way_are_told_of()
+    public void Evicted_clients_are_reported()
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
@@ -188,24 +188,24 @@ public sealed class TrafficSupervisorTests : ActorTest
 
         Assert.Equal(
             "clients that connect and ask for nothing give way, 7 so far: they had half of the 300 places; limits with src conn-cur keep them out",
-            Expect<TrafficMessages.FrontendRemarked>().Text);
+            Expect<TrafficMessages.FrontendWarning>().Text);
     }
 
     [Theory]
     [InlineData(12, 0, "a flood of SYN packets, or a rush: more connections are half-open than net.core.somaxconn allows; the kernel goes on with SYN cookies, 12 so far")]
     [InlineData(0, 3, "new clients get no answer, 3 so far: more connections are half-open than net.core.somaxconn allows; net.ipv4.tcp_syncookies = 1 lets them in")]
-    public void Half_open_connections_beyond_the_kernels_limit_are_told_of(int cookies, int drops, string text)
+    public void Syn_backlog_overflow_is_reported(int cookies, int drops, string text)
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
 
         DataPlane.Kernel = new KernelCounts(cookies, drops);
 
-        Assert.Equal(new EventMessages.Warned("h1", text), Expect<EventMessages.Warned>());
+        Assert.Equal(new EventMessages.WarningRaised("h1", text), Expect<EventMessages.WarningRaised>());
     }
 
     [Fact]
-    public void Clients_for_whom_the_system_has_nothing_left_are_told_of()
+    public void Accept_pauses_for_lack_of_system_resources_are_reported()
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
@@ -214,36 +214,36 @@ public sealed class TrafficSupervisorTests : ActorTest
 
         Assert.Equal(
             "clients wait: the system has no descriptors or memory for them, 4 times so far; its limits are fs.file-max, fs.epoll.max_user_watches and net.ipv4.tcp_mem",
-            Expect<TrafficMessages.FrontendRemarked>().Text);
+            Expect<TrafficMessages.FrontendWarning>().Text);
     }
 
     [Fact]
-    public void Memory_that_is_short_is_told_of_once()
+    public void Low_memory_is_reported_once()
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
 
         DataPlane.Memory = new MemoryLoad(950 << 20, 900 << 20);
-        Assert.StartsWith("memory is short: 950 MB are taken, and from 900 MB on the machine", Expect<EventMessages.Warned>().Text);
+        Assert.StartsWith("memory is short: 950 MB are taken, and from 900 MB on the machine", Expect<EventMessages.WarningRaised>().Text);
 
         DataPlane.Servers = [Counters("s1", sessions: 3, total: 10)];
         Assert.IsType<TrafficMessages.BackendTraffic>(
-            Expect<object>(said => said is EventMessages.Warned or TrafficMessages.BackendTraffic { Servers: [{ Total: 10 }, ..] }));
+            Expect<object>(message => message is EventMessages.WarningRaised or TrafficMessages.BackendTraffic { Servers: [{ Total: 10 }, ..] }));
     }
 
     [Fact]
-    public void Drain_ends_when_the_last_session_has()
+    public void Drain_completes_when_the_last_session_ends()
     {
         DataPlane.Servers = [Counters("s1", sessions: 1, total: 1)];
         var traffic = Start(Traffic());
         Expect<TrafficMessages.BackendTraffic>(reading => reading.Servers[0].Sessions == 1);
 
         traffic.Tell(TrafficMessages.StopAccepting.Instance);
-        traffic.Tell(new TrafficMessages.DrainSessions(Patience * 2));
+        traffic.Tell(new TrafficMessages.DrainSessions(TestTimeout * 2));
         DataPlane.Servers = [Counters("s1", sessions: 0, total: 1)];
 
         Assert.Equal(0, Expect<TrafficMessages.SessionsDrained>().Killed);
-        Assert.Empty(DataPlane.Ended);
+        Assert.Empty(DataPlane.KillRequests);
         Assert.Empty(DataPlane.Frontends);
     }
 
@@ -257,15 +257,15 @@ public sealed class TrafficSupervisorTests : ActorTest
         traffic.Tell(new TrafficMessages.DrainSessions(TimeSpan.FromMilliseconds(50)));
 
         Assert.Equal(2, Expect<TrafficMessages.SessionsDrained>().Killed);
-        Assert.Equal((new SessionFilter(Backend: "app"), SessionOutcome.Killed), Assert.Single(DataPlane.Ended));
+        Assert.Equal((new SessionFilter(Backend: "app"), SessionOutcome.Killed), Assert.Single(DataPlane.KillRequests));
     }
 
     [Fact]
-    public void Backend_that_nobody_uses_is_told_of_now_and_then()
+    public void Idle_backend_is_reported_only_periodically()
     {
         DataPlane.Servers = [Counters("s1", sessions: 0, total: 0)];
         Start(Traffic());
-        var (readings, told) = (0, 0);
+        var (readings, reports) = (0, 0);
         while (readings < 30)
         {
             switch (Expect<INodeMessage>())
@@ -274,12 +274,12 @@ public sealed class TrafficSupervisorTests : ActorTest
                     readings++;
                     break;
                 case TrafficMessages.BackendTraffic:
-                    told++;
+                    reports++;
                     break;
             }
         }
 
-        Assert.InRange(told, 2, 3);
+        Assert.InRange(reports, 2, 3);
     }
 
     private Props Traffic() => TrafficSupervisor.Props(Samples.Settings("h1", []), Services.Traffic, Timings);

@@ -13,12 +13,12 @@ public sealed class PreferenceSelectorTests
 {
     private static readonly VipSettings Vip = Samples.Vip("v1") with { Requires = ["app"] };
 
-    private readonly PlanMemory _memory = new();
+    private readonly RetainedClusterState _memory = new();
 
     [Fact]
     public void Owner_outside_the_cluster_stays_above_the_node_that_the_majority_ranks_first()
     {
-        var outside = Selector(seeds: 3, ClusterPicture.Empty(Pictures.Of(1).View.Self)).Select(Vip, isMaster: true, followsPlan: false);
+        var outside = Selector(seeds: 3, ClusterSnapshot.Empty(Snapshots.Of(1).View.Self)).Select(Vip, isMaster: true, followsPlan: false);
 
         Assert.Equal(OwnerPriority.Isolated, outside.WhileMaster);
         Assert.False(outside.YieldsOnTimeout);
@@ -27,9 +27,9 @@ public sealed class PreferenceSelectorTests
     [Fact]
     public void Unhealthy_owner_without_a_plan_steps_back()
     {
-        var picture = Pictures.Of(1).Reporting("h1", report => report with { FailedBackends = ["app"] });
+        var snapshot = Snapshots.Of(1).Reporting("h1", report => report with { FailedBackends = ["app"] });
 
-        Assert.Equal(RankPriority.Spared, Selector(seeds: 3, picture).Select(Vip, isMaster: true, followsPlan: false).WhileMaster);
+        Assert.Equal(RankPriority.Spared, Selector(seeds: 3, snapshot).Select(Vip, isMaster: true, followsPlan: false).WhileMaster);
     }
 
     [Theory]
@@ -39,15 +39,15 @@ public sealed class PreferenceSelectorTests
     [InlineData(1, 3, OwnerPriority.Isolated)]
     [InlineData(2, 5, OwnerPriority.Isolated)]
     public void Node_that_starts_without_a_majority_has_the_lowest_owner_priority(int members, int seeds, byte priority) =>
-        Assert.Equal(priority, Selector(seeds, Pictures.Of(members, PlanFor("h1"))).Select(Vip, true, true).WhileMaster);
+        Assert.Equal(priority, Selector(seeds, Snapshots.Of(members, PlanFor("h1"))).Select(Vip, true, true).WhileMaster);
 
     [Theory]
     [InlineData(2, OwnerPriority.Planned, OwnerPriority.Provisional)]
     [InlineData(3, OwnerPriority.Provisional, OwnerPriority.Isolated)]
     public void Lone_owner_has_a_higher_priority_while_it_has_clients(int nodes, byte withClients, byte without)
     {
-        var selector = Selector(seeds: nodes, Pictures.Of(nodes, PlanFor("h1", "h2")));
-        selector.Update(Pictures.Of(1, PlanFor("h1")));
+        var selector = Selector(seeds: nodes, Snapshots.Of(nodes, PlanFor("h1", "h2")));
+        selector.Update(Snapshots.Of(1, PlanFor("h1")));
 
         Assert.True(selector.OnTrafficRead(100));
         Assert.False(selector.OnTrafficRead(100));
@@ -60,7 +60,7 @@ public sealed class PreferenceSelectorTests
     [Fact]
     public void Owner_that_returns_keeps_its_address_under_a_plan_that_was_made_without_it()
     {
-        var preference = Selector(seeds: 3, Pictures.Of(3, PlanFor("h2", "h3"))).Select(Vip, isMaster: true, followsPlan: true);
+        var preference = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h3"))).Select(Vip, isMaster: true, followsPlan: true);
 
         Assert.Equal((OwnerPriority.Provisional, false), (preference.WhileMaster, preference.YieldsOnTimeout));
     }
@@ -70,9 +70,9 @@ public sealed class PreferenceSelectorTests
     [InlineData("h3", true)]
     public void First_node_waits_for_a_plan_that_includes_the_owner(string owner, bool mustWait)
     {
-        var picture = Pictures.Of(3, PlanFor("h1", "h2")).Owning("h1").Owning(owner, "v1");
+        var snapshot = Snapshots.Of(3, PlanFor("h1", "h2")).Owning("h1").Owning(owner, "v1");
 
-        Assert.Equal(mustWait, Selector(seeds: 3, picture).Select(Vip, isMaster: false, followsPlan: true).MustWait);
+        Assert.Equal(mustWait, Selector(seeds: 3, snapshot).Select(Vip, isMaster: false, followsPlan: true).MustWait);
     }
 
     [Theory]
@@ -81,8 +81,8 @@ public sealed class PreferenceSelectorTests
     public void Drained_lone_owner_steps_back_only_if_no_other_node_is_alive(PeerPhase peer, byte priority)
     {
         var plan = PlanFor("h1");
-        var selector = Selector(seeds: 2, Pictures.Of(1, plan with { Rankings = plan.Rankings.SetItem("v1", plan.Rankings["v1"] with { IsSpared = true }) }));
-        selector.Peers = PeerLiveness.Unknown.With(new NodeLife([IPAddress.Parse("127.77.0.12")], peer));
+        var selector = Selector(seeds: 2, Snapshots.Of(1, plan with { Rankings = plan.Rankings.SetItem("v1", plan.Rankings["v1"] with { IsSpared = true }) }));
+        selector.Peers = PeerLiveness.Unknown.With(new NodeLiveness([IPAddress.Parse("127.77.0.12")], peer));
 
         Assert.Equal(priority, selector.Select(Vip, true, true).WhileMaster);
     }
@@ -90,7 +90,7 @@ public sealed class PreferenceSelectorTests
     [Fact]
     public void Healthy_owner_waits_for_the_handover_without_a_timeout()
     {
-        var preference = Selector(seeds: 3, Pictures.Of(3, PlanFor("h2", "h3", "h1"))).Select(Vip, true, true);
+        var preference = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h3", "h1"))).Select(Vip, true, true);
 
         Assert.Equal(new VipMessages.SetPreference(RankPriority.Planned(2, 3), OwnerPriority.Holding, preference.Cause), preference);
     }
@@ -102,11 +102,11 @@ public sealed class PreferenceSelectorTests
         Rankings = Plan.None.Rankings.Add("v1", new VipRanking([.. nodes], "test")),
     };
 
-    private PreferenceSelector Selector(int seeds, ClusterPicture picture)
+    private PreferenceSelector Selector(int seeds, ClusterSnapshot snapshot)
     {
         var settings = Samples.Settings("h1", [Vip]) with { Seeds = [.. Enumerable.Range(1, seeds).Select(i => $"127.77.0.{10 + i}:1")] };
         var selector = new PreferenceSelector(settings, _memory, new OutsideNodes());
-        selector.Update(picture);
+        selector.Update(snapshot);
         return selector;
     }
 }

@@ -12,44 +12,44 @@ public sealed class SuccessionTests : ActorTest
     [InlineData("h2", "v1")]
     [InlineData("h3", "")]
     [InlineData("h1", "")]
-    public void Only_the_next_of_the_ranking_follows(string self, string vips) =>
-        Assert.Equal(vips, string.Join(' ', _succession.Lose("h1", Three(), self)));
+    public void Only_the_next_ranked_node_succeeds_a_lost_owner(string self, string vips) =>
+        Assert.Equal(vips, string.Join(' ', _succession.OnDisconnected("h1", ThreeNodes(), self)));
 
     [Fact]
-    public void Successor_that_has_gone_too_is_passed_over()
+    public void Lost_successor_is_skipped()
     {
-        _succession.Lose("h2", Three(), "h3");
-        Assert.Equal("v1 v2", string.Join(' ', _succession.Lose("h1", Three(), "h3")));
+        _succession.OnDisconnected("h2", ThreeNodes(), "h3");
+        Assert.Equal("v1 v2", string.Join(' ', _succession.OnDisconnected("h1", ThreeNodes(), "h3")));
     }
 
     [Fact]
-    public void Successor_that_reported_again_is_back()
+    public void Successor_that_reports_again_is_not_skipped()
     {
-        _succession.Lose("h2", Three(), "h3");
-        _succession.Update(Three().With(Three().Reports["h2"] with { Version = 2 }));
-        Assert.Empty(_succession.Lose("h1", Three(), "h3"));
+        _succession.OnDisconnected("h2", ThreeNodes(), "h3");
+        _succession.Update(ThreeNodes().With(ThreeNodes().Reports["h2"] with { Version = 2 }));
+        Assert.Empty(_succession.OnDisconnected("h1", ThreeNodes(), "h3"));
     }
 
     [Fact]
-    public void Successor_out_of_reach_is_passed_over()
+    public void Unreachable_successor_is_skipped()
     {
-        var picture = Three();
-        var silent = picture.WithStale(["h2"]);
-        Assert.Equal("v1", Assert.Single(_succession.Lose("h1", silent, "h3")));
+        var snapshot = ThreeNodes();
+        var silent = snapshot.WithStale(["h2"]);
+        Assert.Equal("v1", Assert.Single(_succession.OnDisconnected("h1", silent, "h3")));
     }
 
     [Fact]
-    public void Address_that_is_given_up_goes_to_whoever_can_take_it()
+    public void Released_vip_is_offered_only_to_nodes_that_can_own_it()
     {
-        var picture = Three();
-        Assert.Equal("h2 h3", string.Join(' ', Succession.TakersOf("v1", picture, "h1")));
-        Assert.Equal("h3", string.Join(' ', Succession.TakersOf("v1", picture.WithStale(["h2"]), "h1")));
-        Assert.Equal("h3", string.Join(' ', Succession.TakersOf("v1", picture.Reporting("h2", report => report with { Drained = true }), "h1")));
-        Assert.Equal("h3", string.Join(' ', Succession.TakersOf("v1", picture.Idle("h2", "v1"), "h1")));
-        Assert.Equal("h2 h3", string.Join(' ', Succession.TakersOf("v1", picture.Idle("h2", "v2"), "h1")));
+        var snapshot = ThreeNodes();
+        Assert.Equal("h2 h3", string.Join(' ', Succession.CandidatesFor("v1", snapshot, "h1")));
+        Assert.Equal("h3", string.Join(' ', Succession.CandidatesFor("v1", snapshot.WithStale(["h2"]), "h1")));
+        Assert.Equal("h3", string.Join(' ', Succession.CandidatesFor("v1", snapshot.Reporting("h2", report => report with { Drained = true }), "h1")));
+        Assert.Equal("h3", string.Join(' ', Succession.CandidatesFor("v1", snapshot.Idle("h2", "v1"), "h1")));
+        Assert.Equal("h2 h3", string.Join(' ', Succession.CandidatesFor("v1", snapshot.Idle("h2", "v2"), "h1")));
     }
 
-    private static ClusterPicture Three() => Picture(3, Plan.None with
+    private static ClusterSnapshot ThreeNodes() => CreateSnapshot(3, Plan.None with
     {
         Epoch = 1,
         Leader = "leader",

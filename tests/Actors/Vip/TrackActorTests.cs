@@ -15,9 +15,9 @@ public sealed class TrackActorTests : ActorTest
     private static readonly TrackState Failed = new(Track, false, new TrackEffect(true, 0), "1", 2);
 
     [Fact]
-    public void Tells_its_parent_the_present_state_and_every_change()
+    public void Track_state_is_reported_to_the_parent()
     {
-        using var board = TrackBoard.Start([Track], TimeProvider.System, _ => { });
+        using var board = TrackMonitor.Start([Track], TimeProvider.System, _ => { });
         Start(TrackActor.Props(board));
         Assert.Equal("no such file", Expect<TrackMessages.TrackChanged>(changed => changed.State.IsGood).State.Detail);
     }
@@ -25,13 +25,13 @@ public sealed class TrackActorTests : ActorTest
     [Fact]
     public void Only_changes_of_the_effect_are_events()
     {
-        Assert.Null(EventRules.Of(null, Pending));
-        Assert.Null(EventRules.Of(Pending, Good));
-        Assert.Equal("track t fault: 1", Text(EventRules.Of(Good, Failed)));
-        Assert.Equal("track t fault: 1", Text(EventRules.Of(Pending, Failed)));
-        Assert.Null(EventRules.Of(Failed, Failed with { Detail = "2" }));
-        Assert.Equal("track t passed: no such file", Text(EventRules.Of(Failed, Good)));
+        Assert.Null(ChangeEvents.Of(null, Pending));
+        Assert.Null(ChangeEvents.Of(Pending, Good));
+        Assert.Equal("track t fault: 1", Text(ChangeEvents.Of(Good, Failed)));
+        Assert.Equal("track t fault: 1", Text(ChangeEvents.Of(Pending, Failed)));
+        Assert.Null(ChangeEvents.Of(Failed, Failed with { Detail = "2" }));
+        Assert.Equal("track t passed: no such file", Text(ChangeEvents.Of(Failed, Good)));
     }
 
-    private static string? Text(EventRules.Change? change) => change is { } told ? $"{told.Kind} {told.Subject} {told.Text}" : null;
+    private static string? Text(ChangeEvents.Change? change) => change is { } logged ? $"{logged.Kind} {logged.Subject} {logged.Text}" : null;
 }

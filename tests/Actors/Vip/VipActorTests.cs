@@ -10,17 +10,17 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Vip;
 
-/// <summary>What a VIP's actor asks of the engine and of the planned moves, in order.</summary>
+/// <summary>The calls that a VIP actor makes to the engine and the handover actor, in order.</summary>
 public sealed class VipActorTests : ActorTest
 {
     private static readonly byte First = RankPriority.Planned(0, 3);
     private static readonly byte Second = RankPriority.Planned(1, 3);
     private static readonly VipMessages.SetPreference FirstOfThree = new(First, First, "plan") { UntilPrepared = Second, Owner = "h2" };
 
-    private readonly BlockingCollection<object> _asked = [];
+    private readonly BlockingCollection<object> _calls = [];
 
     [Fact]
-    public void Engine_is_told_the_priority_of_the_moment_and_the_end()
+    public void Engine_receives_each_priority_change_and_the_release()
     {
         var vip = StartVip();
 
@@ -37,7 +37,7 @@ public sealed class VipActorTests : ActorTest
     [Fact]
     public void Owner_that_does_not_reply_is_asked_again_and_never_preempted()
     {
-        var vip = StartVip(handOverLimit: TimeSpan.FromMilliseconds(50));
+        var vip = StartVip(handoverTimeout: TimeSpan.FromMilliseconds(50));
 
         vip.Tell(Stepped(VipState.Backup));
         vip.Tell(FirstOfThree);
@@ -53,7 +53,7 @@ public sealed class VipActorTests : ActorTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Engine_preempts_without_preemption_only_to_relieve_the_owner(bool isRelief)
+    public void With_preempt_off_the_engine_preempts_only_for_a_forced_move(bool isRelief)
     {
         var vip = StartVip(preempt: false);
 
@@ -79,39 +79,39 @@ public sealed class VipActorTests : ActorTest
     }
 
     [Fact]
-    public void Preempt_delay_that_a_reload_falls_into_goes_on()
+    public void Preempt_delay_continues_across_a_reload()
     {
-        var vip = StartVip(preemptDelay: Patience * 4);
+        var vip = StartVip(preemptDelay: TestTimeout * 4);
 
-        // What the actor of the new configuration hears first: how things stand.
+        // After a reload, the first message to the new actor is the current state.
         vip.Tell(Stepped(VipState.Backup, isReturn: true));
         vip.Tell(FirstOfThree);
 
-        // To prepare would have come first.
+        // A request to prepare the move would have arrived first.
         Assert.Equal(new Opened(Second), Next());
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Preempt_delay_that_is_over_or_was_never_due_holds_up_nothing(bool isReturn)
+    public void Expired_or_inapplicable_preempt_delay_does_not_delay_the_move(bool isReturn)
     {
-        var vip = StartVip(preemptDelay: Patience * 4);
+        var vip = StartVip(preemptDelay: TestTimeout * 4);
 
-        vip.Tell(Stepped(VipState.Backup, isReturn, ago: isReturn ? Patience * 4 : default));
+        vip.Tell(Stepped(VipState.Backup, isReturn, ago: isReturn ? TestTimeout * 4 : default));
         vip.Tell(FirstOfThree);
 
         Assert.IsType<HandoverMessages.PrepareToTake>(Next());
     }
 
-    private IActorRef StartVip(TimeSpan? handOverLimit = null, TimeSpan preemptDelay = default, bool preempt = true)
+    private IActorRef StartVip(TimeSpan? handoverTimeout = null, TimeSpan preemptDelay = default, bool preempt = true)
     {
-        var collector = System.ActorOf(Props.Create(() => new Collector(_asked)));
+        var collector = System.ActorOf(Props.Create(() => new Collector(_calls)));
         return Start(VipActor.Props(
-            Samples.Vip("v1") with { PreemptDelay = preemptDelay, Preempt = preempt }, new Engine(collector), collector, TimeProvider.System, handOverLimit ?? Patience));
+            Samples.Vip("v1") with { PreemptDelay = preemptDelay, Preempt = preempt }, new Engine(collector), collector, TimeProvider.System, handoverTimeout ?? TestTimeout));
     }
 
-    private static VipMessages.VipStepped Stepped(VipState to, bool isReturn = false, TimeSpan ago = default)
+    private static VipMessages.VipTransitioned Stepped(VipState to, bool isReturn = false, TimeSpan ago = default)
     {
         var at = TimeProvider.System.GetTimestamp() - (long)(ago.TotalSeconds * TimeProvider.System.TimestampFrequency);
         return new(new VipTransition("v1", to, to, First, null, "test", at) { IsReturn = isReturn });
@@ -119,20 +119,20 @@ public sealed class VipActorTests : ActorTest
 
     private object Next()
     {
-        using var limit = new CancellationTokenSource(Patience);
-        return _asked.Take(limit.Token);
+        using var limit = new CancellationTokenSource(TestTimeout);
+        return _calls.Take(limit.Token);
     }
 
     private sealed class Collector : ReceiveActor
     {
-        public Collector(BlockingCollection<object> heard) => ReceiveAny(heard.Add);
+        public Collector(BlockingCollection<object> received) => ReceiveAny(received.Add);
     }
 
     private sealed record Opened(byte Priority, bool Preempts = true) : INodeMessage;
 
     private sealed record Closed(string Cause) : INodeMessage;
 
-    // Through the same mailbox as the questions to the planned moves, or the order would be lost.
+    // Uses the same mailbox as the handover requests, to preserve their order.
     private sealed class Engine(IActorRef collector) : IRedundancyEngine
     {
         public RedundancyCounters Counters => throw new NotSupportedException();
@@ -153,7 +153,7 @@ public sealed class VipActorTests : ActorTest
 
         public void SetTrack(string track, TrackEffect effect, string detail) => throw new NotSupportedException();
 
-        public IDisposable WatchNodes(Action<NodeLife> observer) => throw new NotSupportedException();
+        public IDisposable WatchNodes(Action<NodeLiveness> observer) => throw new NotSupportedException();
 
         public IDisposable Subscribe(Action<VipTransition> observer, Action? present = null) => throw new NotSupportedException();
 

@@ -14,7 +14,7 @@ public sealed class VipSupervisorTests : ActorTest
     private FakeRedundancyEngine Engine => (FakeRedundancyEngine)Services.Redundancy;
 
     [Fact]
-    public void Without_a_plan_the_fallback_ranking_opens_the_machines()
+    public void Without_a_plan_vips_start_with_the_fallback_ranking()
     {
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
 
@@ -24,7 +24,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Without_a_plan_of_the_cluster_the_remembered_ranking_counts()
+    public void Without_a_cluster_plan_the_remembered_ranking_is_used()
     {
         Services.Memory.Last = PlanFor("v1", "h2", "h1", "h3");
 
@@ -36,44 +36,44 @@ public sealed class VipSupervisorTests : ActorTest
     [Theory]
     [InlineData("h1 h2 h3", OwnerPriority.Claiming)]
     [InlineData("h2 h3 h1", 174)]
-    public void Settled_member_goes_by_the_plan(string ranking, byte priority)
+    public void Settled_member_follows_the_plan(string ranking, byte priority)
     {
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
+            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
 
-        // Someone else owns it, as h1 is not first to come.
+        // Another node owns the VIP, because h1 is not the first to start.
         Lan.Join("h9").Open(Samples.Vip("v1"), 254);
-        supervisor.Tell(Picture(3, PlanFor("v1", ranking.Split(' '))));
+        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", ranking.Split(' '))));
 
         Expect<VipMessages.VipStateChanged>(state => state.Priority == priority);
     }
 
-    /// <summary>Where one is missing, adverts come as often as an earlier version sends them.</summary>
+    /// <summary>If a node's heartbeats are missing, adverts are sent as often as in earlier versions.</summary>
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, int.MaxValue)]
-    public async Task Beats_are_expected_of_every_member_and_of_nodes_outside(bool areOutside, int others)
+    public async Task Heartbeats_are_expected_from_every_member_and_from_outside_nodes(bool areOutside, int others)
     {
-        Services.Outside.AreThere = areOutside;
+        Services.Outside.ArePresent = areOutside;
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
 
-        supervisor.Tell(Picture(3, PlanFor("v1", "h1")));
+        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1")));
 
         await UntilAsync(() => Engine.Others == others);
     }
 
-    /// <summary>Whoever came to this node did so from any port, so that only the machine is known.</summary>
+    /// <summary>An inbound connection comes from an arbitrary port, so only the peer's host is known.</summary>
     [Theory]
     [InlineData("127.77.0.12", "v1 v2")]
     [InlineData("127.77.0.13", "v2")]
-    public async Task Lost_connection_counts_where_a_machine_has_one_node(string second, string suspected)
+    public async Task Lost_connection_raises_suspicion_only_if_the_host_has_one_node(string second, string suspected)
     {
         var vips = Samples.Vips(2);
         var plan = PlanFor("v1", "h2", "h1");
-        var picture = Picture(4, plan with { Rankings = plan.Rankings.Add("v2", new VipRanking(["h4", "h1"], "test")) }).Owning("h2", "v1").Owning("h4", "v2")
+        var snapshot = CreateSnapshot(4, plan with { Rankings = plan.Rankings.Add("v2", new VipRanking(["h4", "h1"], "test")) }).Owning("h2", "v1").Owning("h4", "v2")
             .With("h2", node => node with { Address = node.Address.WithHost(second) });
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", vips), Services.Vips, Timings));
-        supervisor.Tell(picture);
+        supervisor.Tell(snapshot);
         await UntilAsync(() => Engine.Others == 3);
 
         System.EventStream.Publish(new GossipMessages.ConnectionLost(second));
@@ -86,84 +86,84 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public async Task Node_without_a_server_waits_with_a_vip_that_its_owner_serves()
     {
-        var (needy, other) = (Samples.Vip("v1") with { Requires = ["app"] }, Samples.Vip("v2", 2));
+        var (requiresBackend, other) = (Samples.Vip("v1") with { Requires = ["app"] }, Samples.Vip("v2", 2));
         var owner = Lan.Join("h2");
-        owner.Open(needy, RankPriority.Planned(1, 2));
+        owner.Open(requiresBackend, RankPriority.Planned(1, 2));
         owner.Open(other, RankPriority.Planned(1, 2));
         var plan = PlanFor("v1", "h1", "h2");
-        var picture = Picture(2, plan with { Rankings = plan.Rankings.Add("v2", plan.Rankings["v1"]) }).Owning("h1").Owning("h2", "v1", "v2").With(Verdict("h2", "up"));
+        var snapshot = CreateSnapshot(2, plan with { Rankings = plan.Rankings.Add("v2", plan.Rankings["v1"]) }).Owning("h1").Owning("h2", "v1", "v2").With(HealthReportOf("h2", "up"));
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", [needy, other]), Services.Vips, Timings with { FallbackAfter = Patience, HandOverLimit = TimeSpan.FromMilliseconds(50) }));
+            Samples.Settings("h1", [requiresBackend, other]), Services.Vips, Timings with { FallbackAfter = TestTimeout, HandoverTimeout = TimeSpan.FromMilliseconds(50) }));
 
-        supervisor.Tell(picture.With(Verdict("h1", "going-down")));
+        supervisor.Tell(snapshot.With(HealthReportOf("h1", "going-down")));
         await UntilAsync(() => Lan.Owners["v2"] == "h1");
         Assert.Equal(RankPriority.Planned(1, 2), Engine.Priorities["v1"]);
 
-        supervisor.Tell(picture.With(Verdict("h1", "up")));
+        supervisor.Tell(snapshot.With(HealthReportOf("h1", "up")));
         await UntilAsync(() => Lan.Owners["v1"] == "h1");
 
-        static ClusterMessages.HealthReport Verdict(string node, string state) =>
-            new(node, 1, 1, "app", [new ClusterMessages.ServerVerdict("s1", state, "", "", 0, 0)]);
+        static ClusterMessages.HealthReport HealthReportOf(string node, string state) =>
+            new(node, 1, 1, "app", [new ClusterMessages.ServerHealth("s1", state, "", "", 0, 0)]);
     }
 
     [Fact]
-    public async Task What_no_member_has_is_left_to_nodes_outside_until_one_takes_it()
+    public async Task Vip_that_no_member_owns_is_left_to_outside_nodes_until_a_member_takes_it()
     {
-        Services.Outside.AreThere = true;
-        // In the middle of a move within its own cluster.
+        Services.Outside.ArePresent = true;
+        // h9 is in the middle of a move within its own cluster.
         Lan.Join("h9").Open(Samples.Vip("v1"), 174);
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
+            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
 
-        supervisor.Tell(Picture(2, PlanFor("v1", "h1", "h2")).Owning("h1"));
+        supervisor.Tell(CreateSnapshot(2, PlanFor("v1", "h1", "h2")).Owning("h1"));
 
         var state = Expect<VipMessages.VipStateChanged>();
         Assert.Equal((VipState.Backup, RankPriority.HighestFallback), (state.State, state.Priority));
         Assert.Equal("h9", Lan.Owners["v1"]);
 
-        // No other member is to hear of it, and take it by the plan, before the new owner goes by that itself.
+        // The new owner must switch to its planned priority before another member learns of the takeover and preempts it under the plan.
         Lan.Crash("h9");
         await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.HighestPlanned);
     }
 
     [Fact]
-    public void Remark_is_told_and_is_no_step()
+    public void Engine_warning_is_forwarded_as_a_warning()
     {
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
         Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
 
-        Engine.Remark("v1", "10.0.0.101 is also claimed by 02:00:00:00:00:ee");
+        Engine.RaiseWarning("v1", "10.0.0.101 is also claimed by 02:00:00:00:00:ee");
 
-        Assert.Equal(new VipMessages.VipRemarked("v1", "10.0.0.101 is also claimed by 02:00:00:00:00:ee"), Expect<VipMessages.VipRemarked>());
+        Assert.Equal(new VipMessages.VipWarning("v1", "10.0.0.101 is also claimed by 02:00:00:00:00:ee"), Expect<VipMessages.VipWarning>());
     }
 
     [Fact]
     public void Unsettled_member_waits()
     {
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
+            Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
         var plan = PlanFor("v1", "h1", "h2");
-        var picture = Picture(2, plan);
-        var newer = picture.Reports["h2"] with { Version = 2, Epoch = plan.Epoch + 1 };
+        var snapshot = CreateSnapshot(2, plan);
+        var newer = snapshot.Reports["h2"] with { Version = 2, Epoch = plan.Epoch + 1 };
 
-        supervisor.Tell(picture.With(newer));
-        supervisor.Tell(picture.With(newer).With(PlanFor("v1", "h2", "h1") with { Epoch = plan.Epoch + 1 }));
+        supervisor.Tell(snapshot.With(newer));
+        supervisor.Tell(snapshot.With(newer).With(PlanFor("v1", "h2", "h1") with { Epoch = plan.Epoch + 1 }));
 
         Assert.Equal(RankPriority.Planned(1, 2), Expect<VipMessages.VipStateChanged>().Priority);
     }
 
     [Fact]
-    public async Task Only_member_leaves_others_what_they_have_and_plans_its_own()
+    public async Task Sole_member_does_not_preempt_and_follows_the_plan_for_its_own_vips()
     {
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
-        // Cut off on the cluster's port alone, after it took over as second in rank.
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
+        // h2 took over as second in rank and is now cut off on the cluster port only.
         Lan.Join("h2").Open(Samples.Vip("v1"), RankPriority.Planned(1, 2));
 
-        supervisor.Tell(Picture(1, PlanFor("v1", "h1", "h2")));
+        supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1", "h2")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Backup, Priority: RankPriority.HighestFallback });
         Lan.Crash("h2");
         Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
-        supervisor.Tell(Picture(1, PlanFor("v1", "h1", "h2")));
+        supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1", "h2")));
 
         await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.HighestPlanned);
     }
@@ -171,23 +171,23 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public void Founder_that_others_are_about_to_join_waits_for_their_plan()
     {
-        Services.Outside.AreComing = true;
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
-        Expect<VipMessages.VipsKnown>();
+        Services.Outside.AreJoining = true;
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
+        Expect<VipMessages.VipStatesReported>();
 
-        supervisor.Tell(Picture(1, Plan.None));
-        supervisor.Tell(Picture(2, PlanFor("v1", "h2", "h1")));
+        supervisor.Tell(CreateSnapshot(1, Plan.None));
+        supervisor.Tell(CreateSnapshot(2, PlanFor("v1", "h2", "h1")));
 
         Assert.Equal(RankPriority.Planned(1, 2), Expect<VipMessages.VipStateChanged>().Priority);
     }
 
     [Fact]
-    public async Task Only_member_takes_a_vip_from_another_router_by_the_plan()
+    public async Task Sole_member_preempts_an_external_router_under_the_plan()
     {
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = Patience }));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
         Lan.Join("keepalived").Open(Samples.Vip("v1"), 150);
 
-        supervisor.Tell(Picture(1, PlanFor("v1", "h1")).Owning("h1").Hearing("h1", "v1", "10.77.0.9"));
+        supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1")).Owning("h1").WithExternalMaster("h1", "v1", "10.77.0.9"));
 
         await UntilAsync(() => Lan.Owners["v1"] == "h1");
     }
@@ -195,13 +195,13 @@ public sealed class VipSupervisorTests : ActorTest
     [Fact]
     public async Task Master_that_is_no_longer_first_waits_to_be_relieved_by_the_first()
     {
-        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { HandOverLimit = Patience }));
-        supervisor.Tell(Picture(3, PlanFor("v1", "h1", "h2", "h3")));
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { HandoverTimeout = TestTimeout }));
+        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: 254 });
         var second = Lan.Join("h3");
         second.Open(Samples.Vip("v1"), RankPriority.Planned(1, 3));
 
-        supervisor.Tell(Picture(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 }));
+        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 }));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master } && state.Priority == OwnerPriority.Holding);
         Lan.Join("h2").Open(Samples.Vip("v1"), 254);
 
@@ -213,11 +213,11 @@ public sealed class VipSupervisorTests : ActorTest
     public async Task Unhealthy_owner_falls_back_to_its_rank_if_no_handover_happens()
     {
         var supervisor = Start(VipSupervisor.Props(
-            Samples.Settings("h1", [Samples.Vip("v1") with { Requires = ["app"] }]), Services.Vips, Timings with { HandOverLimit = TimeSpan.FromMilliseconds(50) }));
-        supervisor.Tell(Picture(3, PlanFor("v1", "h1", "h2", "h3")));
+            Samples.Settings("h1", [Samples.Vip("v1") with { Requires = ["app"] }]), Services.Vips, Timings with { HandoverTimeout = TimeSpan.FromMilliseconds(50) }));
+        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: 254 });
 
-        supervisor.Tell(Picture(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 })
+        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 })
             .Reporting("h1", report => report with { FailedBackends = ["app"] }));
 
         await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.Planned(2, 3));
@@ -228,7 +228,7 @@ public sealed class VipSupervisorTests : ActorTest
     {
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { CutOffAfter = TimeSpan.FromMilliseconds(20) }));
-        supervisor.Tell(Picture(3, PlanFor("v1", "h1", "h2", "h3")));
+        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: OwnerPriority.Planned });
 
         SetPeers(PeerPhase.Dead);
@@ -238,20 +238,20 @@ public sealed class VipSupervisorTests : ActorTest
 
         void SetPeers(PeerPhase phase)
         {
-            Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("127.77.0.12")], phase));
-            Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("127.77.0.13")], phase));
+            Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("127.77.0.12")], phase));
+            Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("127.77.0.13")], phase));
         }
     }
 
     [Fact]
-    public void Release_closes_every_machine_and_a_later_plan_opens_none()
+    public void Release_closes_every_vip_and_a_later_plan_reopens_none()
     {
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(3)), Services.Vips, Timings));
         ExpectOwnerOf(3);
 
         supervisor.Tell(new VipMessages.ReleaseVips("shutdown"));
         Assert.Equal(3, Expect<VipMessages.VipsReleased>().Count);
-        supervisor.Tell(Picture(1, PlanFor("v1", "h1")));
+        supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1")));
         supervisor.Tell(new VipMessages.ReleaseVips("again"));
 
         Assert.Equal(0, Expect<VipMessages.VipsReleased>().Count);
@@ -259,7 +259,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Actor_of_a_vip_that_fails_goes_on_where_it_was()
+    public void Failed_vip_actor_resumes_from_its_previous_state()
     {
         Engine.Failures = 2;
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
@@ -270,20 +270,20 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void What_the_node_owned_before_a_reload_is_known_and_released_like_the_rest()
+    public void Vips_owned_before_a_reload_are_reported_and_released()
     {
         Engine.Open(Samples.Vip("v1"), 254);
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
         supervisor.Tell(new VipMessages.ReleaseVips("shutdown"));
 
         Assert.Equal("v1", Expect<VipMessages.VipStateChanged>().Vip);
-        Expect<VipMessages.VipsKnown>();
+        Expect<VipMessages.VipStatesReported>();
         Assert.Equal(1, Expect<VipMessages.VipsReleased>().Count);
         Assert.Empty(Engine.Priorities);
     }
 
     [Fact]
-    public async Task Stopping_leaves_the_machines_as_they_are()
+    public async Task Stopping_the_actors_leaves_the_vips_open()
     {
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
         ExpectOwnerOf(2);

@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Commands;
 public sealed class HealthMatrixTests
 {
     [Fact]
-    public void Row_is_a_server_and_column_a_node() => Assert.Equal(
+    public void Table_has_a_row_per_server_and_a_column_per_node() => Assert.Equal(
         """
         server  h1                   h2             h3
         app/s1  up L7OK 1.5 ms       up (h1: L7OK)  -

@@ -12,15 +12,15 @@ namespace HaActors.Host.Tests.Commands;
 
 public sealed partial class MetricsTests : IDisposable
 {
-    private static readonly TimeSpan Generous = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ActorSystem _system = ActorSystem.Create("metrics-test");
 
-    public void Dispose() => _system.Terminate().Wait(Generous);
+    public void Dispose() => _system.Terminate().Wait(TestTimeout);
 
-    /// <summary>Alerts of operators go by these names and labels.</summary>
+    /// <summary>Operators' alerts depend on these names and labels.</summary>
     [Fact]
-    public async Task Every_table_is_told_in_numbers()
+    public async Task Every_table_is_exported_as_metrics()
     {
         var lines = (await RenderAsync()).Split('\n').Where(line => !line.StartsWith('#'));
         Assert.Equal(
@@ -106,7 +106,7 @@ public sealed partial class MetricsTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_metric_begins_with_its_meaning_and_type()
+    public async Task Every_metric_begins_with_HELP_and_TYPE()
     {
         var text = await RenderAsync();
         var names = Sample().Matches(text).Select(match => match.Groups[1].Value).Distinct().ToArray();
@@ -116,7 +116,7 @@ public sealed partial class MetricsTests : IDisposable
     }
 
     [SkippableFact]
-    public async Task Promtool_accepts_every_metric_but_the_one_former_name()
+    public async Task Promtool_accepts_every_metric_except_the_legacy_name()
     {
         Skip.IfNot(File.Exists("/usr/bin/promtool"), "needs promtool: Debian package prometheus");
         var start = new ProcessStartInfo("/usr/bin/promtool", "check metrics") { RedirectStandardInput = true, RedirectStandardError = true };
@@ -131,7 +131,7 @@ public sealed partial class MetricsTests : IDisposable
 
     private async Task<string> RenderAsync()
     {
-        var result = await new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), Generous, Reading.Reloader()).MetricsAsync();
+        var result = await new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader()).MetricsAsync();
         Assert.True(result.Ok, result.Text);
         return result.Text;
     }
@@ -149,7 +149,7 @@ public sealed partial class MetricsTests : IDisposable
                 new("web", "10.77.0.101/24", "h1", "master", 254, "h1 h2", "", "priority"),
             ])
             {
-                Gaps = GapTimes.None.With(0.025).With(12),
+                Gaps = FailoverGapHistogram.None.With(0.025).With(12),
             }));
             Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(
             [

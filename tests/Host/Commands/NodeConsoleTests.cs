@@ -8,14 +8,14 @@ namespace HaActors.Host.Tests.Commands;
 
 public sealed class NodeConsoleTests : IDisposable
 {
-    private static readonly TimeSpan Generous = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ActorSystem _system = ActorSystem.Create("console-test");
 
-    public void Dispose() => _system.Terminate().Wait(Generous);
+    public void Dispose() => _system.Terminate().Wait(TestTimeout);
 
     private NodeConsole Console(TimeSpan? limit = null) =>
-        new(_system.ActorOf(Props.Create(() => new Guardian())), limit ?? Generous, Reading.Reloader());
+        new(_system.ActorOf(Props.Create(() => new Guardian())), limit ?? TestTimeout, TestConfig.Reloader());
 
     [Theory]
     [InlineData("status", "served")]
@@ -26,7 +26,7 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("health", "L7OK")]
     [InlineData("limit", "crowd")]
     [InlineData("counters", "BadChecksum")]
-    public async Task Every_table_is_shown_in_both_forms(string subject, string mark)
+    public async Task Every_table_is_shown_as_text_and_as_json(string subject, string mark)
     {
         var table = await Console().ShowAsync(subject, "table");
         var json = await Console().ShowAsync(subject, "json");
@@ -37,7 +37,7 @@ public sealed class NodeConsoleTests : IDisposable
     }
 
     [Fact]
-    public async Task Unknown_form_is_refused_with_the_rule()
+    public async Task Unknown_output_format_is_rejected()
     {
         var result = await Console().ShowAsync("vip", "yaml");
         Assert.Equal(new CommandResult(false, "-o yaml: must be table or json"), result);
@@ -46,7 +46,7 @@ public sealed class NodeConsoleTests : IDisposable
     [Theory]
     [InlineData("web", "h1", true)]
     [InlineData("web", "h9", false)]
-    public async Task Move_tells_what_the_planner_said(string vip, string node, bool ok)
+    public async Task Move_returns_the_planner_result(string vip, string node, bool ok)
     {
         Assert.Equal(new CommandResult(ok, $"{vip} to {node}"), await Console().MoveVipAsync(vip, node));
     }
@@ -57,7 +57,7 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("0.0.0.0/0", "1d", "", "-network 0.0.0.0/0: must be /8 or longer, of IPv6 /16")]
     [InlineData("192.0.2.1", "10", "", "-time 10: must be a duration with a unit, 1s-365d")]
     [InlineData("192.0.2.1", "1h", "a\nb", "-reason: must have 100 characters at most, and no control characters")]
-    public async Task Ban_passes_on_what_is_said_or_names_the_rule(string network, string time, string reason, string text) =>
+    public async Task Ban_forwards_valid_arguments_and_explains_invalid_ones(string network, string time, string reason, string text) =>
         Assert.Equal(text, (await Console().AddBanAsync(network, time, reason)).Text);
 
     [Theory]
@@ -66,18 +66,18 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("s1", "", "configured", "SetServer { Backend = app, Server = s1, State = , Weight = -1 }")]
     [InlineData("s1", "sleepy", "", "-state sleepy: must be one of ready, drain, maint")]
     [InlineData("s1", "", "257", "-weight 257: must be 0-256, or configured")]
-    public async Task Set_server_passes_on_what_is_said_or_names_the_rule(string server, string state, string weight, string text) =>
+    public async Task Set_server_forwards_valid_arguments_and_explains_invalid_ones(string server, string state, string weight, string text) =>
         Assert.Equal(text, (await Console().SetServerAsync("app", server, state, weight)).Text);
 
     [Theory]
     [InlineData("drain", true)]
     [InlineData("maint", false)]
     [InlineData("sleepy", false)]
-    public async Task Set_frontend_takes_ready_and_drain(string state, bool ok) =>
+    public async Task Set_frontend_accepts_only_ready_and_drain(string state, bool ok) =>
         Assert.Equal(ok, (await Console().SetFrontendAsync("www", state)).Ok);
 
     [Fact]
-    public async Task Sessions_are_shown_in_both_forms()
+    public async Task Sessions_are_shown_as_text_and_as_json()
     {
         Assert.Contains("192.0.2.1:1111", (await Console().SessionsAsync("", "", "", "table")).Text);
         Assert.Contains("\"server\":\"s1\"", (await Console().SessionsAsync("", "app", "s1", "json")).Text);
@@ -90,24 +90,24 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("", "", "s1", true)]
     [InlineData("", "", "", false)]
     [InlineData("x", "", "", false)]
-    public async Task Kill_needs_to_know_which(string id, string frontend, string server, bool ok) =>
+    public async Task Kill_requires_a_valid_session_filter(string id, string frontend, string server, bool ok) =>
         Assert.Equal(ok, (await Console().KillAsync(id, frontend, "", server)).Ok);
 
     [Fact]
-    public async Task Release_tells_what_the_planner_said()
+    public async Task Release_returns_the_planner_result()
     {
         Assert.Equal(new CommandResult(true, "web released"), await Console().ReleaseVipAsync("web"));
     }
 
     [Fact]
-    public async Task Silence_ends_with_a_sentence()
+    public async Task Unresponsive_node_yields_a_timeout_message()
     {
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Silent())), TimeSpan.FromMilliseconds(100), Reading.Reloader());
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Silent())), TimeSpan.FromMilliseconds(100), TestConfig.Reloader());
         Assert.Equal(new CommandResult(false, "this node did not answer within 0.1 s"), await console.ShowAsync("vip", "table"));
     }
 
     [Fact]
-    public async Task Stick_tables_are_listed_and_looked_into()
+    public async Task Stick_tables_can_be_listed_and_queried()
     {
         Assert.Contains("\"on\":\"src\"", (await Console().StickTableAsync("", "", "", "json")).Text);
         Assert.Contains("\"key\":\"192.0.2.1\",\"server\":\"s1\"", (await Console().StickTableAsync("app", "192.0.2.1", "", "json")).Text);

@@ -18,7 +18,7 @@ public sealed class RejoinTests : IDisposable
     {
         var link = new GuardianLink(TimeSpan.Zero);
         link.Attach(_system.DeadLetters, Task.CompletedTask);
-        var console = new NodeConsole(link, Timeout, Reading.Reloader());
+        var console = new NodeConsole(link, Timeout, TestConfig.Reloader());
 
         var status = await console.ShowAsync("status", "json");
 
@@ -34,7 +34,7 @@ public sealed class RejoinTests : IDisposable
     {
         var (link, stopped) = (new GuardianLink(Timeout), new TaskCompletionSource());
         link.Attach(_system.ActorOf(Props.Create(() => new Guardian(false))), stopped.Task);
-        var console = new NodeConsole(link, Timeout, Reading.Reloader());
+        var console = new NodeConsole(link, Timeout, TestConfig.Reloader());
         var (interrupted, command) = (console.ShowAsync("node", "json"), console.UndrainAsync("h1"));
 
         stopped.SetResult();

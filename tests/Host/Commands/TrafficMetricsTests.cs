@@ -27,7 +27,7 @@ public sealed class TrafficMetricsTests
         Assert.Contains("""haactors_backend_latency_seconds_count{backend="app",node="h1"} 7""", lines);
     }
 
-    /// <summary>Names, labels and units as Debian's HAProxy 2.6 has them at /metrics.</summary>
+    /// <summary>Names, labels and units match /metrics of Debian's HAProxy 2.6.</summary>
     [Theory]
     [InlineData("""haproxy_frontend_current_sessions{proxy="www"} 2""")]
     [InlineData("""haproxy_frontend_http_responses_total{proxy="www",code="2xx"} 6""")]
@@ -40,10 +40,10 @@ public sealed class TrafficMetricsTests
     [InlineData("""haproxy_server_check_status{proxy="app",server="s2",state="L4CON"} 1""")]
     [InlineData("""haproxy_server_check_duration_seconds{proxy="app",server="s2"} 0.25""")]
     [InlineData("""haproxy_server_retry_warnings_total{proxy="app",server="s1"} 4""")]
-    public void Haproxys_own_names_are_there(string line)
+    public void Haproxy_metric_names_are_exported(string line)
     {
-        var settings = Reading.Good($$"""
-            {{Reading.Node}}
+        var settings = TestConfig.ReadValid($$"""
+            {{TestConfig.Node}}
             ha.frontends.www { bind = "*:80", mode = http, backend = app }
             ha.backends.app { check { type = tcp }, servers { s1 { address = "10.77.0.12:8080" }, s2 { address = "10.77.0.13:8080" } } }
             """).Services;

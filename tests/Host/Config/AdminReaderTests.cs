@@ -2,13 +2,13 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>Who may manage the node, and whom its programs run as.</summary>
+/// <summary>Access to the admin interfaces, and the accounts that run the node's programs.</summary>
 public sealed class AdminReaderTests
 {
     [Fact]
-    public void Pbm_has_a_socket_file_and_a_port_of_which_others_may_only_look()
+    public void Pbm_defaults_to_a_socket_file_and_a_port_with_read_only_access_for_others()
     {
-        var pbm = Reading.Good(Reading.Node).Admin.Pbm;
+        var pbm = TestConfig.ReadValid(TestConfig.Node).Admin.Pbm;
         Assert.Equal(("/run/haactors/pbm.sock", "haactors", PbmLevel.User, PbmLevel.Admin), (pbm.Socket, pbm.Group, pbm.Others, pbm.Remote));
         Assert.Equal("127.0.0.1:9110", pbm.Endpoint!.ToString());
     }
@@ -16,7 +16,7 @@ public sealed class AdminReaderTests
     [Fact]
     public void Port_and_socket_file_can_be_left_out()
     {
-        var pbm = Reading.Good(Reading.Node + "ha.admin.pbm { host = \"\", socket = \"\", group = \"\" }").Admin.Pbm;
+        var pbm = TestConfig.ReadValid(TestConfig.Node + "ha.admin.pbm { host = \"\", socket = \"\", group = \"\" }").Admin.Pbm;
         Assert.Equal((null, "", ""), (pbm.Endpoint, pbm.Socket, pbm.Group));
     }
 
@@ -28,17 +28,17 @@ public sealed class AdminReaderTests
     [InlineData("group = \"a b\"", "must be the name of an account or group")]
     [InlineData("others = all", "must be one of: none, user, operator, admin")]
     [InlineData("remote = yes", "must be one of: none, user, operator, admin")]
-    public void Rejects_what_pbm_cannot_have(string line, string rule) => Assert.StartsWith(rule, Reading.Bad($"{Reading.Node}ha.admin.pbm.{line}").Rule);
+    public void Rejects_invalid_pbm_settings(string line, string rule) => Assert.StartsWith(rule, TestConfig.ReadSingleError($"{TestConfig.Node}ha.admin.pbm.{line}").Rule);
 
     [Theory]
     [InlineData("/run/haproxy/admin.sock", "/run/haproxy/admin.sock")]
     [InlineData("9999", "127.0.0.1:9999")]
     [InlineData("10.77.0.11:9999", "10.77.0.11:9999")]
-    public void Statistics_socket_is_a_file_or_a_port(string bind, string place)
+    public void Statistics_socket_is_a_file_or_a_port(string bind, string endpoint)
     {
-        Assert.Null(Reading.Good(Reading.Node).Admin.HaproxySocket);
-        var socket = Reading.Good($"{Reading.Node}ha.admin.haproxy-socket {{ bind = \"{bind}\", mode = 600, level = admin }}").Admin.HaproxySocket!;
-        Assert.Equal((place, UnixFileMode.UserRead | UnixFileMode.UserWrite, PbmLevel.Admin), (socket.Place.ToString(), socket.Mode, socket.Level));
+        Assert.Null(TestConfig.ReadValid(TestConfig.Node).Admin.HaproxySocket);
+        var socket = TestConfig.ReadValid($"{TestConfig.Node}ha.admin.haproxy-socket {{ bind = \"{bind}\", mode = 600, level = admin }}").Admin.HaproxySocket!;
+        Assert.Equal((endpoint, UnixFileMode.UserRead | UnixFileMode.UserWrite, PbmLevel.Admin), (socket.Endpoint.ToString(), socket.Mode, socket.Level));
     }
 
     [Theory]
@@ -47,14 +47,14 @@ public sealed class AdminReaderTests
     [InlineData("mode = 668", "must be three octal digits")]
     [InlineData("group = \"a b\"", "must be the name of an account or group")]
     [InlineData("level = none", "must be one of: user, operator, admin")]
-    public void Rejects_what_the_statistics_socket_cannot_have(string line, string rule) =>
-        Assert.StartsWith(rule, Reading.Bad($"{Reading.Node}ha.admin.haproxy-socket.{line}").Rule);
+    public void Rejects_invalid_stats_socket_settings(string line, string rule) =>
+        Assert.StartsWith(rule, TestConfig.ReadSingleError($"{TestConfig.Node}ha.admin.haproxy-socket.{line}").Rule);
 
     [Fact]
     public void Petabridge_is_off_by_default_and_read_only_when_turned_on()
     {
-        Assert.Null(Reading.Good(Reading.Node).Admin.Petabridge);
-        var on = Reading.Good($"{Reading.Node}ha.admin.petabridge.bind = \"127.0.0.1:9111\"").Admin.Petabridge!;
+        Assert.Null(TestConfig.ReadValid(TestConfig.Node).Admin.Petabridge);
+        var on = TestConfig.ReadValid($"{TestConfig.Node}ha.admin.petabridge.bind = \"127.0.0.1:9111\"").Admin.Petabridge!;
         Assert.Equal(("127.0.0.1:9111", PbmLevel.User), ($"{on.Endpoint}", on.Level));
     }
 
@@ -62,14 +62,14 @@ public sealed class AdminReaderTests
     [InlineData("9111", "must be \"ADDRESS:PORT\"")]
     [InlineData("127.0.0.1:9110", "must leave 127.0.0.1:9110 to ha.admin.pbm.port")]
     public void Rejects_an_unusable_Petabridge_address(string bind, string rule) =>
-        Assert.StartsWith(rule, Reading.Bad($"{Reading.Node}ha.admin.petabridge.bind = \"{bind}\"").Rule);
+        Assert.StartsWith(rule, TestConfig.ReadSingleError($"{TestConfig.Node}ha.admin.petabridge.bind = \"{bind}\"").Rule);
 
     [Fact]
-    public void Programs_run_as_their_block_says_or_else_the_node()
+    public void Script_user_of_a_block_overrides_that_of_the_node()
     {
         const string Vip = "id = 51, addresses = [\"10.77.0.101/24\"], notify = /bin/true";
-        var programs = NamedProgram.Of(Reading.Good($$"""
-            {{Reading.Node}}
+        var programs = ConfiguredProgram.Of(TestConfig.ReadValid($$"""
+            {{TestConfig.Node}}
             ha.node.script-user = "guard:adm"
             ha.vips.web { {{Vip}}, script-user = root }
             ha.track.t { type = script, command = /bin/true }
@@ -83,5 +83,5 @@ public sealed class AdminReaderTests
     [InlineData("ha.node.script-user = \"a:b:c\"")]
     [InlineData("ha.node.script-user = \"0\"")]
     [InlineData("ha.vip-defaults.script-user = \"a b\"")]
-    public void Rejects_what_is_no_account(string line) => Assert.StartsWith("must be ACCOUNT, \"ACCOUNT:GROUP\" or empty", Reading.Bad(Reading.Node + line).Rule);
+    public void Rejects_an_invalid_script_user(string line) => Assert.StartsWith("must be ACCOUNT, \"ACCOUNT:GROUP\" or empty", TestConfig.ReadSingleError(TestConfig.Node + line).Rule);
 }

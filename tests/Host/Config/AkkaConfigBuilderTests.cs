@@ -9,7 +9,7 @@ public sealed class AkkaConfigBuilderTests
 {
     private static Akka.Configuration.Config Built(string text)
     {
-        var settings = Reading.Good(Reading.Node + text);
+        var settings = TestConfig.ReadValid(TestConfig.Node + text);
         return ConfigurationFactory.ParseString(AkkaConfigBuilder.Build(settings));
     }
 
@@ -23,9 +23,9 @@ public sealed class AkkaConfigBuilderTests
         Assert.Equal(["ha-node-h1", "ha-intent"], config.GetStringList("akka.cluster.roles"));
     }
 
-    /// <summary>Akka would found a cluster by rules of its own.</summary>
+    /// <summary>With seed nodes, Akka would form a cluster by its own rules.</summary>
     [Fact]
-    public void Akka_looks_for_no_cluster_by_itself() =>
+    public void Akka_seed_nodes_are_left_empty() =>
         Assert.Empty(Built("ha.cluster.seeds = [\"10.77.0.12:4053\"]").GetStringList("akka.cluster.seed-nodes"));
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class AkkaConfigBuilderTests
     }
 
     [Fact]
-    public void Petabridge_listens_where_the_settings_say()
+    public void Petabridge_listens_on_the_configured_endpoint()
     {
         var config = Built("ha.admin.petabridge.bind = \"10.77.0.11:9111\"");
         Assert.Equal("10.77.0.11", config.GetString("petabridge.cmd.host"));
@@ -62,7 +62,7 @@ public sealed class AkkaConfigBuilderTests
     [Fact]
     public void Akka_block_of_the_operator_overrides_ours_with_every_kind_of_value()
     {
-        var settings = Reading.Good(Reading.Node + """
+        var settings = TestConfig.ReadValid(TestConfig.Node + """
             akka {
               loglevel = DEBUG
               cluster.roles = [a, "b c"]

@@ -2,13 +2,13 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>How a backend uses its servers.</summary>
+/// <summary>The load-balancing settings of a backend.</summary>
 public sealed class BackendReaderTests
 {
     [Fact]
-    public void Backend_says_how_its_servers_are_used()
+    public void Balancing_settings_are_read()
     {
-        var backend = Reading.Good(Reading.Node + """
+        var backend = TestConfig.ReadValid(TestConfig.Node + """
             ha.backend-defaults { balance = random, random-draws = 3, hash-balance-factor = 150, retries = 7, timeout-queue = 9s }
             ha.server-defaults.maxconn = 100
             ha.backends.app { prefer-local = true, spill = true, all-backups = true, redispatch = last
@@ -36,9 +36,9 @@ public sealed class BackendReaderTests
     [InlineData("ha.backends.app.disabled = true", true, true)]
     [InlineData("ha.backend-defaults.disabled = true", true, true)]
     [InlineData("ha.server-defaults.disabled = true\nha.backends.app.servers.s1.disabled = false", false, true)]
-    public void Disabled_servers_are_those_of_the_server_or_its_backend(string line, bool first, bool second)
+    public void Server_is_disabled_by_its_own_key_or_by_its_backend(string line, bool first, bool second)
     {
-        var backend = Reading.Good(Reading.Node + Reading.App + "ha.backends.app.servers.s2.address = \"10.77.0.13:8080\"\n" + line).Services.Backends[0];
+        var backend = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + "ha.backends.app.servers.s2.address = \"10.77.0.13:8080\"\n" + line).Services.Backends[0];
         Assert.Equal([first, second], backend.Servers.Select(server => server.Disabled));
     }
 
@@ -46,9 +46,9 @@ public sealed class BackendReaderTests
     [InlineData("balance = uri", BalanceAlgorithm.Uri, "")]
     [InlineData("balance = \"hdr(X-User)\"", BalanceAlgorithm.Header, "X-User")]
     [InlineData("balance = source", BalanceAlgorithm.Source, "")]
-    public void Backend_hashes_what_it_is_told(string line, BalanceAlgorithm balance, string header)
+    public void Hash_balancing_key_is_read(string line, BalanceAlgorithm balance, string header)
     {
-        var backend = Reading.Good(Reading.Node + Reading.App + $"ha.backends.app {{ {line} }}").Services.Backends[0];
+        var backend = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + $"ha.backends.app {{ {line} }}").Services.Backends[0];
         Assert.Equal((balance, header), (backend.Balance, backend.Http.HashHeader));
     }
 
@@ -56,9 +56,9 @@ public sealed class BackendReaderTests
     [InlineData("stick = \"on src\", stick-table { size = 500, expire = 1h }", StickKey.Source, "", 500, 3600)]
     [InlineData("stick = \"on hdr(X-User)\", stick-table.type = string", StickKey.Header, "X-User", 100_000, 1800)]
     [InlineData("stick = \"on cook(SID)\", stick-table { type = string, len = 40 }", StickKey.Cookie, "SID", 100_000, 1800)]
-    public void Backend_sticks_on_what_it_is_told(string line, StickKey on, string name, int size, int seconds)
+    public void Stick_key_and_table_settings_are_read(string line, StickKey on, string name, int size, int seconds)
     {
-        var stick = Reading.Good(Reading.Node + Reading.App + $"ha.backends.app {{ {line} }}").Services.Backends[0].Balancing.Stick!;
+        var stick = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + $"ha.backends.app {{ {line} }}").Services.Backends[0].Balancing.Stick!;
         Assert.Equal((on, name, size, (double)seconds), (stick.On, stick.Name, stick.Size, stick.Expire.TotalSeconds));
         Assert.Equal(on == StickKey.Cookie ? 40 : 32, stick.Length);
     }
@@ -77,9 +77,9 @@ public sealed class BackendReaderTests
     [InlineData("stick-table.len = 65", "stick-table.len", "1-64")]
     [InlineData("stick-table.expire = 30", "stick-table.expire", "duration")]
     [InlineData("stick-table.peers = x", "stick-table.peers", "unknown key")]
-    public void Rejects_hashes_and_tables_that_make_no_sense(string line, string key, string rule)
+    public void Rejects_invalid_hash_and_stick_table_settings(string line, string key, string rule)
     {
-        var error = Reading.Bad(Reading.Node + Reading.App + $"ha.frontends.www {{ bind = \"*:80\", backend = app }}\nha.backends.app {{ {line} }}");
+        var error = TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + $"ha.frontends.www {{ bind = \"*:80\", backend = app }}\nha.backends.app {{ {line} }}");
         Assert.Equal($"ha.backends.app.{key}", error.Path);
         Assert.Contains(rule, error.Rule);
     }
@@ -90,9 +90,9 @@ public sealed class BackendReaderTests
     [InlineData("ha.backends.app.balance = first", "ha.backends.app.balance", "needs maxconn on the servers")]
     [InlineData("ha.backends.app.hash-balance-factor = 100", "ha.backends.app.hash-balance-factor", "must be 0, or 101-65535")]
     [InlineData("ha.backends.app.redispatch = 1", "ha.backends.app.redispatch", "must be one of: each, last, never")]
-    public void Rejects_uses_of_servers_that_make_no_sense(string line, string path, string rule)
+    public void Rejects_invalid_balancing_settings(string line, string path, string rule)
     {
-        var error = Reading.Bad(Reading.Node + Reading.App + line);
+        var error = TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + line);
         Assert.Equal(path, error.Path);
         Assert.Contains(rule, error.Rule);
     }
@@ -100,6 +100,6 @@ public sealed class BackendReaderTests
     [Fact]
     public void Backend_without_a_check_block_is_not_checked()
     {
-        Assert.Null(Reading.Good(Reading.Node + Reading.App).Services.Backends[0].Check);
+        Assert.Null(TestConfig.ReadValid(TestConfig.Node + TestConfig.App).Services.Backends[0].Check);
     }
 }

@@ -4,33 +4,33 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>The block tls of a frontend.</summary>
+/// <summary>The tls block of a frontend.</summary>
 public sealed class BindTlsReaderTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _ca = new();
     private readonly IssuedCertificate _issued;
     private readonly string _bundle;
 
     public BindTlsReaderTests()
     {
-        _issued = _authority.Issue("WWW.test", more: ["*.api.test"]);
+        _issued = _ca.Issue("WWW.test", extraNames: ["*.api.test"]);
         _bundle = Bundle("www.bundle", _issued.Certificate, _issued.Key);
     }
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose() => _ca.Dispose();
 
     [Fact]
-    public void Frontend_without_certificates_speaks_no_tls() => Assert.Null(Good("").Tls);
+    public void Frontend_without_certificates_has_no_tls() => Assert.Null(Good("").Tls);
 
     [Fact]
-    public void Certificate_and_key_in_one_file_are_taken_with_their_names()
+    public void Bundle_of_certificate_and_key_is_loaded_with_its_names()
     {
         var tls = Good($$"""tls { certificates = ["{{_bundle}}"], alpn = ["http/1.1"], min-version = "1.3" }""").Tls!;
         var certificate = Assert.Single(tls.Certificates);
         Assert.Equal((_bundle, _bundle), (certificate.ChainFile, certificate.KeyFile));
         Assert.Equal("www.test *.api.test", string.Join(' ', certificate.Names));
         Assert.Equal("http/1.1", Assert.Single(tls.Protocols));
-        Assert.Equal((TlsVersion.Tls13, null, true), (tls.Minimum, tls.ClientAuthorities, tls.RequiresClientCertificate));
+        Assert.Equal((TlsVersion.Tls13, null, true), (tls.Minimum, tls.ClientCaFile, tls.RequiresClientCertificate));
     }
 
     [Theory]
@@ -38,29 +38,29 @@ public sealed class BindTlsReaderTests : IDisposable
     [InlineData("mode = tcp", "")]
     [InlineData("mode = tcp, tls.alpn = [h2]", "h2")]
     [InlineData("mode = http, tls.alpn = []", "")]
-    public void Frontend_of_mode_http_agrees_to_http2_unless_told_otherwise(string frontend, string protocols) =>
+    public void Http_frontend_offers_h2_by_default(string frontend, string protocols) =>
         Assert.Equal(protocols, string.Join(' ', Good($$"""{{frontend}}, tls.certificates = ["{{_bundle}}"]""").Tls!.Protocols));
 
     [Fact]
-    public void End_of_a_certificate_is_read_and_one_that_has_ended_is_taken()
+    public void Expired_certificate_loads_and_reports_its_expiry_date()
     {
-        var ended = _authority.Issue("old.test", end: TimeSpan.FromDays(-3));
-        var certificate = Good($$"""tls.certificates = ["{{Bundle("old", ended.Certificate, ended.Key)}}"]""").Tls!.Certificates[0];
+        var expired = _ca.Issue("old.test", validFor: TimeSpan.FromDays(-3));
+        var certificate = Good($$"""tls.certificates = ["{{Bundle("old", expired.Certificate, expired.Key)}}"]""").Tls!.Certificates[0];
         Assert.Equal(-3, Math.Round((certificate.NotAfter - DateTime.UtcNow).TotalDays));
         Assert.Equal(DateTimeKind.Utc, certificate.NotAfter.Kind);
     }
 
     [Fact]
-    public void Key_may_stand_beside_the_certificate()
+    public void Key_is_found_in_a_file_next_to_the_certificate()
     {
         File.Copy(_issued.Key, _issued.Certificate + ".key");
         Assert.Equal(_issued.Certificate + ".key", Good($$"""tls.certificates = ["{{_issued.Certificate}}"]""").Tls!.Certificates[0].KeyFile);
     }
 
     [Fact]
-    public void Folder_stands_for_its_pem_files_in_name_order()
+    public void Folder_expands_to_its_pem_files_in_name_order()
     {
-        var folder = Directory.CreateDirectory(Path.Combine(_authority.Folder, "site")).FullName;
+        var folder = Directory.CreateDirectory(Path.Combine(_ca.Folder, "site")).FullName;
         File.Copy(_bundle, Path.Combine(folder, "b.pem"));
         File.Copy(_bundle, Path.Combine(folder, "a.pem"));
         File.Copy(_bundle, Path.Combine(folder, "c.txt"));
@@ -69,32 +69,32 @@ public sealed class BindTlsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Client_certificates_are_asked_for_with_an_authority()
+    public void Client_ca_enables_client_certificates()
     {
-        var tls = Good($$"""tls { certificates = ["{{_bundle}}"], client-ca = "{{_authority.CaFile}}", client-verify = optional }""").Tls!;
-        Assert.Equal((_authority.CaFile, false), (tls.ClientAuthorities, tls.RequiresClientCertificate));
+        var tls = Good($$"""tls { certificates = ["{{_bundle}}"], client-ca = "{{_ca.CaFile}}", client-verify = optional }""").Tls!;
+        Assert.Equal((_ca.CaFile, false), (tls.ClientCaFile, tls.RequiresClientCertificate));
     }
 
     [Fact]
     public void Renewed_file_is_a_change_of_the_configuration()
     {
         var text = Text($$"""tls.certificates = ["{{_bundle}}"]""");
-        var before = Reading.Text(text).Written;
-        Assert.True(ConfigChanges.Between(before, Reading.Text(text).Written).None);
-        var renewed = _authority.Issue("www.test");
+        var before = TestConfig.Text(text).Written;
+        Assert.True(ConfigChanges.Between(before, TestConfig.Text(text).Written).IsEmpty);
+        var renewed = _ca.Issue("www.test");
         Bundle("www.bundle", renewed.Certificate, renewed.Key);
-        Assert.Equal("ha.frontends.www.tls.certificates", Assert.Single(ConfigChanges.Between(before, Reading.Text(text).Written).Paths));
+        Assert.Equal("ha.frontends.www.tls.certificates", Assert.Single(ConfigChanges.Between(before, TestConfig.Text(text).Written).Paths));
     }
 
     [Fact]
-    public void Renewed_authorities_are_a_change_of_the_configuration()
+    public void Renewed_client_ca_is_a_configuration_change()
     {
-        var text = Text($$"""tls { certificates = ["{{_bundle}}"], client-ca = "{{_authority.CaFile}}" }""");
-        var before = Reading.Text(text).Written;
-        Assert.True(ConfigChanges.Between(before, Reading.Text(text).Written).None);
-        using var other = new TestAuthority();
-        File.Copy(other.CaFile, _authority.CaFile, overwrite: true);
-        Assert.Equal("ha.frontends.www.tls.client-ca", Assert.Single(ConfigChanges.Between(before, Reading.Text(text).Written).Paths));
+        var text = Text($$"""tls { certificates = ["{{_bundle}}"], client-ca = "{{_ca.CaFile}}" }""");
+        var before = TestConfig.Text(text).Written;
+        Assert.True(ConfigChanges.Between(before, TestConfig.Text(text).Written).IsEmpty);
+        using var other = new TestCa();
+        File.Copy(other.CaFile, _ca.CaFile, overwrite: true);
+        Assert.Equal("ha.frontends.www.tls.client-ca", Assert.Single(ConfigChanges.Between(before, TestConfig.Text(text).Written).Paths));
     }
 
     [Theory]
@@ -113,7 +113,7 @@ public sealed class BindTlsReaderTests : IDisposable
     [InlineData("tls.crt = x", "ha.frontends.www.tls.crt", "unknown key")]
     public void Wrong_value_is_refused_with_path_and_rule(string frontend, string path, string rule)
     {
-        var error = Reading.Bad(Text(frontend));
+        var error = TestConfig.ReadSingleError(Text(frontend));
         Assert.Equal(path, error.Path);
         Assert.StartsWith(rule, error.Rule);
     }
@@ -130,17 +130,17 @@ public sealed class BindTlsReaderTests : IDisposable
     [Fact]
     public void Entry_of_client_auth_inherits_the_files_and_requires_a_certificate()
     {
-        var crl = _authority.Revoke();
+        var crl = _ca.Revoke();
         var tls = Good($$"""
             tls {
-              certificates = ["{{_bundle}}"], client-ca = "{{_authority.CaFile}}", client-crl = "{{crl}}", client-verify = none
+              certificates = ["{{_bundle}}"], client-ca = "{{_ca.CaFile}}", client-crl = "{{crl}}", client-verify = none
               client-auth.admin.names = [Admin.test, "*.admin.test"]
             }
             """).Tls!;
         Assert.Null(tls.DefaultClientAuth.CaFile);
         var entry = Assert.Single(tls.ClientAuthByName);
         Assert.Equal(
-            ("admin.test *.admin.test", new ClientAuthSettings(_authority.CaFile, true, crl)), (string.Join(' ', entry.Names), entry.Auth));
+            ("admin.test *.admin.test", new ClientAuthSettings(_ca.CaFile, true, crl)), (string.Join(' ', entry.Names), entry.Auth));
     }
 
     [Theory]
@@ -155,8 +155,8 @@ public sealed class BindTlsReaderTests : IDisposable
     [InlineData("client-crl = CRL", "client-crl", "needs client-ca")]
     public void Incomplete_client_authentication_is_refused(string keys, string path, string rule)
     {
-        keys = keys.Replace("CRL", $"\"{_authority.Revoke()}\"").Replace("= CA", $"= \"{_authority.CaFile}\"");
-        var error = Reading.Bad(Text($$"""tls { certificates = ["{{_bundle}}"], {{keys}} }"""));
+        keys = keys.Replace("CRL", $"\"{_ca.Revoke()}\"").Replace("= CA", $"= \"{_ca.CaFile}\"");
+        var error = TestConfig.ReadSingleError(Text($$"""tls { certificates = ["{{_bundle}}"], {{keys}} }"""));
         Assert.Equal($"ha.frontends.www.tls.{path}", error.Path);
         Assert.StartsWith(rule, error.Rule);
     }
@@ -164,12 +164,12 @@ public sealed class BindTlsReaderTests : IDisposable
     [Fact]
     public void Check_reports_an_expired_revocation_list_and_an_unused_certificate()
     {
-        var second = _authority.Issue("www.test");
+        var second = _ca.Issue("www.test");
         var unused = Bundle("unused", second.Certificate, second.Key);
-        var settings = Reading.Good(Text($$"""
-            tls { certificates = ["{{_bundle}}", "{{unused}}"], client-ca = "{{_authority.CaFile}}", client-crl = "{{_authority.Revoke()}}" }
+        var settings = TestConfig.ReadValid(Text($$"""
+            tls { certificates = ["{{_bundle}}", "{{unused}}"], client-ca = "{{_ca.CaFile}}", client-crl = "{{_ca.Revoke()}}" }
             """));
-        string NotesIn(int days) => string.Join('\n', CheckNotes.Of(settings, Reading.Machine, DateTime.UtcNow.AddDays(days)));
+        string NotesIn(int days) => string.Join('\n', ConfigWarnings.Find(settings, TestConfig.Machine, DateTime.UtcNow.AddDays(days)));
 
         Assert.Contains($"{unused} is never used", NotesIn(0));
         Assert.DoesNotContain("revocation list", NotesIn(0));
@@ -179,17 +179,17 @@ public sealed class BindTlsReaderTests : IDisposable
     [Fact]
     public void New_revocation_list_is_a_change_of_the_configuration()
     {
-        var text = Text($$"""tls { certificates = ["{{_bundle}}"], client-ca = "{{_authority.CaFile}}", client-crl = "{{_authority.Revoke()}}" }""");
-        var before = Reading.Text(text).Written;
-        _authority.Revoke(_issued);
-        Assert.Equal("ha.frontends.www.tls.client-crl", Assert.Single(ConfigChanges.Between(before, Reading.Text(text).Written).Paths));
+        var text = Text($$"""tls { certificates = ["{{_bundle}}"], client-ca = "{{_ca.CaFile}}", client-crl = "{{_ca.Revoke()}}" }""");
+        var before = TestConfig.Text(text).Written;
+        _ca.Revoke(_issued);
+        Assert.Equal("ha.frontends.www.tls.client-crl", Assert.Single(ConfigChanges.Between(before, TestConfig.Text(text).Written).Paths));
     }
 
     [Fact]
     public void Certificate_without_its_key_is_refused()
     {
         Assert.Contains("private key", Bad(_issued.Certificate).Rule);
-        var other = _authority.Issue("other");
+        var other = _ca.Issue("other");
         Assert.Contains("must be that of the first certificate", Bad(Bundle("mixed", _issued.Certificate, other.Key)).Rule);
     }
 
@@ -199,28 +199,28 @@ public sealed class BindTlsReaderTests : IDisposable
         using var key = System.Security.Cryptography.ECDsa.Create();
         var pem = key.ExportEncryptedPkcs8PrivateKeyPem(
             "secret", new(System.Security.Cryptography.PbeEncryptionAlgorithm.Aes128Cbc, System.Security.Cryptography.HashAlgorithmName.SHA256, 1));
-        var file = Path.Combine(_authority.Folder, "encrypted");
+        var file = Path.Combine(_ca.Folder, "encrypted");
         File.WriteAllText(file, File.ReadAllText(_issued.Certificate) + "\n" + pem + "\n");
         Assert.Contains("must not be encrypted", Bad(file).Rule);
     }
 
     [Fact]
-    public void Authority_without_certificates_is_refused()
+    public void Client_ca_without_certificates_is_rejected()
     {
-        var error = Reading.Bad(Text($"tls.client-ca = \"{_authority.CaFile}\""));
+        var error = TestConfig.ReadSingleError(Text($"tls.client-ca = \"{_ca.CaFile}\""));
         Assert.Equal(("ha.frontends.www.tls.client-ca", "needs certificates: without them the frontend does not speak TLS"), (error.Path, error.Rule));
     }
 
     private static string Text(string frontend) =>
-        Reading.Node + Reading.App + $$"""ha.frontends.www { bind = ["*:443"], backend = app, {{frontend}} }""";
+        TestConfig.Node + TestConfig.App + $$"""ha.frontends.www { bind = ["*:443"], backend = app, {{frontend}} }""";
 
-    private static FrontendSettings Good(string frontend) => Reading.Good(Text(frontend)).Services.Frontends.Single();
+    private static FrontendSettings Good(string frontend) => TestConfig.ReadValid(Text(frontend)).Services.Frontends.Single();
 
-    private static ConfigError Bad(string file) => Reading.Bad(Text($"tls.certificates = [\"{file}\"]"));
+    private static ConfigError Bad(string file) => TestConfig.ReadSingleError(Text($"tls.certificates = [\"{file}\"]"));
 
     private string Bundle(string name, params string[] files)
     {
-        var bundle = Path.Combine(_authority.Folder, name);
+        var bundle = Path.Combine(_ca.Folder, name);
         File.WriteAllText(bundle, string.Join('\n', files.Select(File.ReadAllText)));
         return bundle;
     }

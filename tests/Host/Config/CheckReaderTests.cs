@@ -77,9 +77,9 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Check_may_rest_and_have_its_outcome_set()
+    public void Run_count_forced_status_and_notify_first_are_read()
     {
-        var backend = Reading.Good($"{Reading.Node}{Reading.App}ha.backends.app {{ check {{ runs = 65535, status = always-fail }}, notify-first = true }}").Services.Backends[0];
+        var backend = TestConfig.ReadValid($"{TestConfig.Node}{TestConfig.App}ha.backends.app {{ check {{ runs = 65535, status = always-fail }}, notify-first = true }}").Services.Backends[0];
 
         Assert.Equal((65535, CheckStatus.AlwaysFail, true), (backend.Check!.Runs, backend.Check.Status, backend.Notify.First));
     }
@@ -107,7 +107,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Http_request_and_expected_answer_are_read()
+    public void Http_request_and_expected_response_are_read()
     {
         var http = Assert.IsType<HttpProbeSettings>(Good(
             "type = http, headers = [\"X-A: b\", \"Authorization: c\"], body = ping, expect-status = [\"200-299,404\", 503], expect-string = ok, expect-regex = \"^o.\""));
@@ -120,23 +120,23 @@ public sealed class CheckReaderTests
     [Fact]
     public void Defaults_may_hold_keys_of_any_type()
     {
-        Reading.Good($"{Reading.Node}{Reading.App}ha.check-defaults {{ uri = \"/alive\", helo = lb1 }}\nha.backends.app.check {{ }}");
+        TestConfig.ReadValid($"{TestConfig.Node}{TestConfig.App}ha.check-defaults {{ uri = \"/alive\", helo = lb1 }}\nha.backends.app.check {{ }}");
     }
 
     [Fact]
     public void Schedule_and_observation_are_read()
     {
-        var check = Reading.Good(Reading.Node + Reading.App
+        var check = TestConfig.ReadValid(TestConfig.Node + TestConfig.App
             + "ha.backends.app.check { start-delay = 1s, spread-checks = 5, probed-by = 2, observe = layer4, error-limit = 3, on-error = mark-down }").Services.Backends[0].Check!;
 
         Assert.Equal((TimeSpan.FromSeconds(1), 5, 2), (check.StartDelay, check.SpreadPercent, check.ProbedBy));
-        Assert.Equal((ObserveLayer.Layer4, 3, SuspicionEffect.MarkDown), (check.Observe, check.ErrorLimit, check.OnError));
+        Assert.Equal((ObserveLayer.Layer4, 3, TrafficErrorAction.MarkDown), (check.Observe, check.ErrorLimit, check.OnError));
     }
 
     [Fact]
     public void Health_of_a_server_is_read()
     {
-        var backends = Reading.Good(Reading.Node + Reading.App + """
+        var backends = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app { check { }, notify-up = ["/bin/up", "a b"], notify-down = "/bin/down", notify-timeout = 3s }
             ha.backends.app.servers.s1 { slowstart = 1m, on-marked-down = shutdown-sessions, agent-port = 9999, agent-inter = 5s, agent-send = "hi\n" }
             ha.backends.other.servers.t1 { address = "10.77.0.12:81", track = "app/s1", agent-port = 1, agent-addr = "10.77.0.13" }
@@ -153,7 +153,7 @@ public sealed class CheckReaderTests
     [Fact]
     public void Accepts_a_server_that_tracks_one_that_tracks_another()
     {
-        var backends = Reading.Good(Reading.Node + Reading.App + """
+        var backends = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app.check { }
             ha.backends.tls.servers.t1 { address = "10.77.0.12:81", track = "app/s1" }
             ha.backends.admin.servers.a1 { address = "10.77.0.12:82", track = "tls/t1" }
@@ -164,7 +164,7 @@ public sealed class CheckReaderTests
 
     [Fact]
     public void Rejects_servers_that_track_each_other() => Assert.Contains(
-        Reading.Text(Reading.Node + Reading.App + """
+        TestConfig.Text(TestConfig.Node + TestConfig.App + """
             ha.backends.tls.servers { t1 { address = "10.77.0.12:81", track = "tls/t2" }, t2 { address = "10.77.0.12:82", track = "tls/t1" } }
             """).Errors,
         error => error is { Path: "ha.backends.tls.servers.t1.track", Rule: "must lead to a server that is checked itself" });
@@ -185,31 +185,31 @@ public sealed class CheckReaderTests
     [InlineData("check { observe = layer5 }", "check.observe", "must be one of: none, layer4, layer7")]
     [InlineData("check { on-error = panic }", "check.on-error", "must be one of: fastinter, fail-check, sudden-death, mark-down")]
     [InlineData("check { error-limit = 0 }", "check.error-limit", "must be a whole number, 1-1000")]
-    public void Rejects_what_breaks_a_rule_of_a_backend(string text, string key, string rule)
+    public void Rejects_invalid_backend_health_settings(string text, string key, string rule)
     {
-        var error = Reading.Bad($"{Reading.Node}{Reading.App}ha.backends.app {{ {text} }}");
+        var error = TestConfig.ReadSingleError($"{TestConfig.Node}{TestConfig.App}ha.backends.app {{ {text} }}");
         Assert.Equal($"ha.backends.app.{key}", error.Path);
         Assert.StartsWith(rule, error.Rule);
     }
 
     [Fact]
-    public void Server_takes_from_the_check_of_its_backend_what_its_own_does_not_say()
+    public void Server_check_inherits_unset_keys_from_the_backend_check()
     {
-        var backend = Reading.Good(Reading.Node + Reading.App + """
+        var backend = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app.check { type = http, uri = "/alive", inter = 1s, fall = 5 }
             ha.backends.app.servers.s2 { address = "10.77.0.13:8080", check { inter = 60s, port = 9000, addr = "10.77.0.14" } }
             """).Services.Backends[0];
-        var (own, taken) = (backend.CheckOf(backend.Servers[1])!, backend.CheckOf(backend.Servers[0])!);
+        var (own, inherited) = (backend.CheckOf(backend.Servers[1])!, backend.CheckOf(backend.Servers[0])!);
 
-        Assert.Equal(backend.Check, taken);
+        Assert.Equal(backend.Check, inherited);
         Assert.Equal((TimeSpan.FromSeconds(60), 5, 9000, "10.77.0.14"), (own.Inter, own.Fall, own.Port, own.Host));
         Assert.Equal("/alive", Assert.IsType<HttpProbeSettings>(own.Probe).Uri);
     }
 
     [Fact]
-    public void Server_alone_may_be_checked()
+    public void Server_can_have_a_check_without_a_backend_check()
     {
-        var backend = Reading.Good(Reading.Node + Reading.App + """
+        var backend = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app.servers { s1 { check { } }, s2 { address = "10.77.0.13:8080" } }
             """).Services.Backends[0];
 
@@ -222,9 +222,9 @@ public sealed class CheckReaderTests
     [InlineData("addr = \"10.77.0.14\"", ProxyHeader.None)]
     [InlineData("port = 9000, send-proxy = v1", ProxyHeader.Version1)]
     [InlineData("send-proxy = none", ProxyHeader.None)]
-    public void Probe_begins_as_traffic_does_if_it_goes_where_traffic_goes(string text, ProxyHeader header)
+    public void Probe_inherits_send_proxy_only_if_it_targets_the_traffic_endpoint(string text, ProxyHeader header)
     {
-        var backend = Reading.Good($"{Reading.Node}{Reading.App}ha.backends.app {{ check {{ type = smtp, {text} }}, servers.s1.send-proxy = v2 }}").Services.Backends[0];
+        var backend = TestConfig.ReadValid($"{TestConfig.Node}{TestConfig.App}ha.backends.app {{ check {{ type = smtp, {text} }}, servers.s1.send-proxy = v2 }}").Services.Backends[0];
 
         Assert.Equal(header, backend.Check!.TargetOf(backend.Servers[0]).SendProxy);
     }
@@ -234,27 +234,27 @@ public sealed class CheckReaderTests
     [InlineData("tcp", "backend = other, server-names = [\"a.example app\"]", "www")]
     [InlineData("http", "backend = app", null)]
     [InlineData("tcp", "backend = other", null)]
-    public void Answers_are_observed_in_mode_http_only(string mode, string keys, string? refused)
+    public void Observe_layer7_requires_mode_http(string mode, string keys, string? refused)
     {
         var text = $$"""
-            {{Reading.Node}}{{Reading.App}}
+            {{TestConfig.Node}}{{TestConfig.App}}
             ha.backends { app.servers.s1.check { observe = layer7 }, other.servers.s1.address = "10.77.0.12:80" }
             ha.frontends.www { bind = "*:80", mode = {{mode}}, {{keys}} }
             """;
 
         if (refused is null)
         {
-            Reading.Good(text);
+            TestConfig.ReadValid(text);
             return;
         }
 
-        var error = Reading.Bad(text);
+        var error = TestConfig.ReadSingleError(text);
         Assert.Equal("ha.backends.app.servers.s1.check.observe", error.Path);
         Assert.Equal($"must be layer4 or none: frontend {refused} is of mode tcp", error.Rule);
     }
 
     [Fact]
-    public void Password_is_kept_out_of_texts()
+    public void Password_is_omitted_from_ToString()
     {
         Assert.DoesNotContain("secret", Good("type = imap, user = u, password = secret").ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain("secret", Good("type = redis, password = secret").ToString(), StringComparison.Ordinal);
@@ -306,20 +306,20 @@ public sealed class CheckReaderTests
     [InlineData("type = tls, expiry-warning = 400d", "expiry-warning", "must be a duration with a unit, 0s-365d")]
     [InlineData("type = tls, ca-file = \"/nonexistent.pem\"", "ca-file", "must be a readable file of certificates in PEM form")]
     [InlineData("type = tls, ca-file = \"/dev/null\"", "ca-file", "must hold at least one certificate in PEM form")]
-    public void Rejects_what_breaks_a_rule(string check, string key, string rule)
+    public void Rejects_invalid_check_settings(string check, string key, string rule)
     {
-        var error = Reading.Bad($"{Reading.Node}{Reading.App}ha.backends.app.check {{ {check} }}");
+        var error = TestConfig.ReadSingleError($"{TestConfig.Node}{TestConfig.App}ha.backends.app.check {{ {check} }}");
         Assert.Equal($"ha.backends.app.check.{key}", error.Path);
         Assert.StartsWith(rule, error.Rule);
     }
 
     private static ProbeSettings Good(string check) =>
-        Reading.Good($"{Reading.Node}{Reading.App}ha.backends.app.check {{ {check} }}").Services.Backends[0].Check!.Probe;
+        TestConfig.ReadValid($"{TestConfig.Node}{TestConfig.App}ha.backends.app.check {{ {check} }}").Services.Backends[0].Check!.Probe;
 
     [Fact]
     public void Http_check_is_read()
     {
-        var check = Reading.Good(Reading.Node + Reading.App
+        var check = TestConfig.ReadValid(TestConfig.Node + TestConfig.App
             + "ha.backends.app.check { type = http, uri = \"/healthz\", method = HEAD, host = www.example.org, expect-status = 204, disable-on-404 = true }").Services.Backends[0].Check!;
         var http = Assert.IsType<HttpProbeSettings>(check.Probe);
         Assert.Equal(("HEAD", "/healthz", "www.example.org"), (http.Method, http.Uri, http.Host));

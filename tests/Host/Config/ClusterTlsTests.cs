@@ -3,18 +3,18 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>The block ha.cluster.tls: files that peers would refuse are refused before the node starts.</summary>
+/// <summary>The ha.cluster.tls block. Files that peers would reject are rejected before the node starts.</summary>
 public sealed class ClusterTlsTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _ca = new();
     private readonly IssuedCertificate _issued;
 
-    public ClusterTlsTests() => _issued = _authority.Issue("h1", "10.77.0.11");
+    public ClusterTlsTests() => _issued = _ca.Issue("h1", "10.77.0.11");
 
     [Fact]
-    public void Good_files_are_taken() => Assert.Equal(
+    public void Valid_files_are_accepted() => Assert.Equal(
         Tls with { VerifyAddress = true },
-        Reading.Good(Block(_issued.Certificate, _issued.Key, _authority.CaFile, "verify-address = true")).Cluster.Tls);
+        TestConfig.ReadValid(Block(_issued.Certificate, _issued.Key, _ca.CaFile, "verify-address = true")).Cluster.Tls);
 
     [Fact]
     public void Certificate_is_loaded_with_its_key()
@@ -24,12 +24,12 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     [Fact]
-    public void Without_files_the_nodes_talk_in_the_clear() => Assert.Null(Reading.Good(Reading.Node).Cluster.Tls);
+    public void Tls_is_off_without_files() => Assert.Null(TestConfig.ReadValid(TestConfig.Node).Cluster.Tls);
 
     [Fact]
-    public void Text_of_Akkas_configuration_names_no_key()
+    public void Akka_configuration_does_not_contain_the_key_path()
     {
-        var plain = Reading.Good(Reading.Node);
+        var plain = TestConfig.ReadValid(TestConfig.Node);
         Assert.DoesNotContain(_issued.Key, AkkaConfigBuilder.Build(plain with { Cluster = plain.Cluster with { Tls = Tls } }));
     }
 
@@ -37,9 +37,9 @@ public sealed class ClusterTlsTests : IDisposable
     [InlineData("certificate", "key", "ca")]
     [InlineData("key", "certificate", "ca")]
     [InlineData("ca", "certificate", "key")]
-    public void Files_go_together(string given, string missing, string missingToo)
+    public void Certificate_key_and_ca_are_required_together(string given, string missing, string missingToo)
     {
-        var errors = Errors($"{Reading.Node}ha.cluster.tls.{given} = \"{_authority.CaFile}\"");
+        var errors = Errors($"{TestConfig.Node}ha.cluster.tls.{given} = \"{_ca.CaFile}\"");
         Assert.Equal(
             new[] { missing, missingToo }.Select(k => $"ha.cluster.tls.{k}").Order(),
             errors.Where(e => e.Rule == "must be given: certificate, key and ca go together").Select(e => e.Path).Order());
@@ -51,7 +51,7 @@ public sealed class ClusterTlsTests : IDisposable
     [InlineData("ca")]
     public void Missing_file_is_named(string key)
     {
-        var files = new Dictionary<string, string> { ["certificate"] = _issued.Certificate, ["key"] = _issued.Key, ["ca"] = _authority.CaFile, [key] = "/nonexistent" };
+        var files = new Dictionary<string, string> { ["certificate"] = _issued.Certificate, ["key"] = _issued.Key, ["ca"] = _ca.CaFile, [key] = "/nonexistent" };
         AssertRefused(files, key, "/nonexistent", "must be a readable file");
     }
 
@@ -59,18 +59,18 @@ public sealed class ClusterTlsTests : IDisposable
     [InlineData("certificate", "must hold a certificate in PEM form")]
     [InlineData("key", "must hold a private key in PEM form")]
     [InlineData("ca", "must hold a certificate in PEM form")]
-    public void File_of_something_else_is_named(string key, string rule)
+    public void File_with_the_wrong_content_is_rejected(string key, string rule)
     {
         using var other = new TempFiles();
         var file = other.Write("x.pem", "hello");
-        var files = new Dictionary<string, string> { ["certificate"] = _issued.Certificate, ["key"] = _issued.Key, ["ca"] = _authority.CaFile, [key] = file };
+        var files = new Dictionary<string, string> { ["certificate"] = _issued.Certificate, ["key"] = _issued.Key, ["ca"] = _ca.CaFile, [key] = file };
         AssertRefused(files, key, file, rule);
     }
 
     [Fact]
     public void Key_of_another_certificate_is_refused()
     {
-        var other = _authority.Issue("h2");
+        var other = _ca.Issue("h2");
         AssertRefused(Files(_issued.Certificate, other.Key), "key", other.Key, $"must be the private key of the first certificate in {_issued.Certificate}");
     }
 
@@ -85,56 +85,56 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     [Fact]
-    public void Certificate_that_has_ended_is_refused()
+    public void Expired_certificate_is_rejected()
     {
-        var ended = _authority.Issue("old", end: TimeSpan.FromDays(-1));
-        AssertRefused(Files(ended.Certificate, ended.Key), "certificate", ended.Certificate, "must be valid: it ended on ");
+        var expired = _ca.Issue("old", validFor: TimeSpan.FromDays(-1));
+        AssertRefused(Files(expired.Certificate, expired.Key), "certificate", expired.Certificate, "must be valid: it ended on ");
     }
 
     [Fact]
-    public void Certificate_of_another_authority_is_refused()
+    public void Certificate_from_another_ca_is_rejected()
     {
-        using var strangers = new TestAuthority();
-        var strange = strangers.Issue("h1");
-        AssertRefused(Files(strange.Certificate, strange.Key), "certificate", strange.Certificate, $"must come from an authority in {_authority.CaFile}");
+        using var otherCa = new TestCa();
+        var untrusted = otherCa.Issue("h1");
+        AssertRefused(Files(untrusted.Certificate, untrusted.Key), "certificate", untrusted.Certificate, $"must come from an authority in {_ca.CaFile}");
     }
 
     [Fact]
     public void Certificate_for_servers_only_is_refused()
     {
-        var half = _authority.Issue("half", serverOnly: true);
-        AssertRefused(Files(half.Certificate, half.Key), "certificate", half.Certificate, "must be good for TLS servers and TLS clients");
+        var serverOnlyCertificate = _ca.Issue("half", serverOnly: true);
+        AssertRefused(Files(serverOnlyCertificate.Certificate, serverOnlyCertificate.Key), "certificate", serverOnlyCertificate.Certificate, "must be good for TLS servers and TLS clients");
     }
 
     [Fact]
     public void Certificate_of_another_address_is_refused_where_addresses_are_verified()
     {
-        var moved = _authority.Issue("h9", "10.77.0.99");
-        var errors = Errors(Block(moved.Certificate, moved.Key, _authority.CaFile, "verify-address = true"));
+        var moved = _ca.Issue("h9", "10.77.0.99");
+        var errors = Errors(Block(moved.Certificate, moved.Key, _ca.CaFile, "verify-address = true"));
         Assert.Contains("must bear 10.77.0.11", Assert.Single(errors).Rule);
     }
 
     [Fact]
     public void Addresses_cannot_be_verified_without_certificates() =>
-        Assert.Contains("must be false without", Reading.Bad(Reading.Node + "ha.cluster.tls.verify-address = true").Rule);
+        Assert.Contains("must be false without", TestConfig.ReadSingleError(TestConfig.Node + "ha.cluster.tls.verify-address = true").Rule);
 
     [Fact]
-    public void End_is_announced()
+    public void Upcoming_expiry_produces_a_warning()
     {
-        var ending = _authority.Issue("soon", end: TimeSpan.FromDays(10));
-        var tls = new ClusterTls(ending.Certificate, ending.Key, _authority.CaFile, false);
+        var expiring = _ca.Issue("soon", validFor: TimeSpan.FromDays(10));
+        var tls = new ClusterTls(expiring.Certificate, expiring.Key, _ca.CaFile, false);
         using var loaded = tls.Load();
-        var end = tls.EndOf(loaded, "h1");
-        Assert.Equal(("ha.cluster.tls.certificate", "h1", ending.Certificate), (end.Key, end.Subject, end.ChainFile));
+        var end = tls.ExpiryOf(loaded, "h1");
+        Assert.Equal(("ha.cluster.tls.certificate", "h1", expiring.Certificate), (end.Key, end.Subject, end.ChainFile));
         Assert.EndsWith("UTC; a node takes a renewed one when it starts", end.Warning(DateTime.UtcNow));
     }
 
-    private ClusterTls Tls => new(_issued.Certificate, _issued.Key, _authority.CaFile, false);
+    private ClusterTls Tls => new(_issued.Certificate, _issued.Key, _ca.CaFile, false);
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose() => _ca.Dispose();
 
     private Dictionary<string, string> Files(string certificate, string key) =>
-        new() { ["certificate"] = certificate, ["key"] = key, ["ca"] = _authority.CaFile };
+        new() { ["certificate"] = certificate, ["key"] = key, ["ca"] = _ca.CaFile };
 
     private static void AssertRefused(Dictionary<string, string> files, string key, string value, string rule)
     {
@@ -145,8 +145,8 @@ public sealed class ClusterTlsTests : IDisposable
         Assert.Single(errors);
     }
 
-    private static IReadOnlyCollection<ConfigError> Errors(string text) => Reading.Text(text).Errors;
+    private static IReadOnlyCollection<ConfigError> Errors(string text) => TestConfig.Text(text).Errors;
 
     private static string Block(string certificate, string key, string ca, string more = "") =>
-        $"{Reading.Node}ha.cluster.tls {{ certificate = \"{certificate}\", key = \"{key}\", ca = \"{ca}\", {more} }}\n";
+        $"{TestConfig.Node}ha.cluster.tls {{ certificate = \"{certificate}\", key = \"{key}\", ca = \"{ca}\", {more} }}\n";
 }

@@ -4,7 +4,7 @@ namespace HaActors.Host.Tests.Config;
 
 public sealed class ConfigChangesTests
 {
-    private const string Base = Reading.Node + Reading.App + """
+    private const string Base = TestConfig.Node + TestConfig.App + """
         ha.backends.app.servers.s2 { address = "10.77.0.13:8080", weight = 50 }
         ha.frontends.www { bind = ["*:8080"], backend = app }
 
@@ -20,25 +20,25 @@ public sealed class ConfigChangesTests
     [InlineData("ha.node.weight = 7, ha.node.name = h2", "ha.node.name ha.node.weight")]
     public void Changes_are_the_paths_whose_values_differ(string more, string paths)
     {
-        var changes = ConfigChanges.Between(Reading.Text(Base).Written, Reading.Text(Base + more).Written);
+        var changes = ConfigChanges.Between(TestConfig.Text(Base).Written, TestConfig.Text(Base + more).Written);
         Assert.Equal(paths, string.Join(' ', changes.Paths));
-        Assert.Equal(paths.Length == 0, changes.None);
+        Assert.Equal(paths.Length == 0, changes.IsEmpty);
     }
 
     [Fact]
-    public void Order_and_spelling_are_no_change()
+    public void Order_and_formatting_do_not_count_as_changes()
     {
-        var other = "ha { frontends { www { backend = app, bind = [ \"*:8080\" ] } } }\n" + Reading.App
-            + "ha.backends.app.servers.s2 { weight = 50, address = \"10.77.0.13:8080\" }\n" + Reading.Node;
-        Assert.True(ConfigChanges.Between(Reading.Text(Base).Written, Reading.Text(other).Written).None);
+        var other = "ha { frontends { www { backend = app, bind = [ \"*:8080\" ] } } }\n" + TestConfig.App
+            + "ha.backends.app.servers.s2 { weight = 50, address = \"10.77.0.13:8080\" }\n" + TestConfig.Node;
+        Assert.True(ConfigChanges.Between(TestConfig.Text(Base).Written, TestConfig.Text(other).Written).IsEmpty);
     }
 
     [Theory]
     [InlineData("ha.backends.app.servers.s1.weight = 7, ha.backends.web.servers.s1.address = \"10.77.0.14:80\"", "app web")]
     [InlineData("ha.backends.app.servers.s1.weight = 7, ha.check-defaults.rise = 3", null)]
-    public void Changes_of_backends_alone_are_known(string more, string? backends)
+    public void Backend_only_changes_are_detected(string more, string? backends)
     {
-        var changes = ConfigChanges.Between(Reading.Text(Base).Written, Reading.Text(Base + more).Written);
+        var changes = ConfigChanges.Between(TestConfig.Text(Base).Written, TestConfig.Text(Base + more).Written);
         Assert.Equal(backends, changes.BackendsOnly is { } only ? string.Join(' ', only.Order()) : null);
     }
 
@@ -48,9 +48,9 @@ public sealed class ConfigChangesTests
     [InlineData("ha.cluster.port = 4054", "ha.cluster.port")]
     [InlineData("ha.admin.pbm.port = 9111, ha.log.level = debug", "ha.admin.pbm.port ha.log.level")]
     [InlineData("akka.loglevel = DEBUG", "akka.loglevel")]
-    public void What_a_node_is_built_upon_needs_a_restart(string more, string paths)
+    public void Startup_only_keys_need_a_restart(string more, string paths)
     {
-        var changes = ConfigChanges.Between(Reading.Text(Base).Written, Reading.Text(Base + more).Written);
+        var changes = ConfigChanges.Between(TestConfig.Text(Base).Written, TestConfig.Text(Base + more).Written);
         Assert.Equal(paths, string.Join(' ', changes.NeedRestart));
     }
 }

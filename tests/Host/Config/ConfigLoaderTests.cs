@@ -12,8 +12,8 @@ public sealed class ConfigLoaderTests : IDisposable
     public void Keys_after_an_include_override_it()
     {
         _files.Write("cluster.conf", "ha.node { weight = 7, name = shared }");
-        var node = _files.Write("node.conf", "include \"cluster.conf\"\n" + Reading.Node);
-        var settings = Reading.File(node).Settings!;
+        var node = _files.Write("node.conf", "include \"cluster.conf\"\n" + TestConfig.Node);
+        var settings = TestConfig.File(node).Settings!;
         Assert.Equal("h1", settings.Services.Node.Name);
         Assert.Equal(7, settings.Services.Node.Weight);
     }
@@ -22,41 +22,41 @@ public sealed class ConfigLoaderTests : IDisposable
     public void Keys_before_an_include_are_overridden_by_it()
     {
         _files.Write("cluster.conf", "ha.node.name = shared");
-        var node = _files.Write("node.conf", Reading.Node + "include \"cluster.conf\"\n");
-        Assert.Equal("shared", Reading.File(node).Settings!.Services.Node.Name);
+        var node = _files.Write("node.conf", TestConfig.Node + "include \"cluster.conf\"\n");
+        Assert.Equal("shared", TestConfig.File(node).Settings!.Services.Node.Name);
     }
 
     [Fact]
-    public void Includes_are_looked_for_beside_the_file_that_includes_them()
+    public void Includes_are_resolved_relative_to_the_including_file()
     {
         _files.Write("sub/inner.conf", "weight = 8");
         _files.Write("sub/outer.conf", "ha { node { include \"inner.conf\" } }");
-        var node = _files.Write("node.conf", "include file(\"sub/outer.conf\")\n" + Reading.Node);
-        Assert.Equal(8, Reading.File(node).Settings!.Services.Node.Weight);
+        var node = _files.Write("node.conf", "include file(\"sub/outer.conf\")\n" + TestConfig.Node);
+        Assert.Equal(8, TestConfig.File(node).Settings!.Services.Node.Weight);
     }
 
     [Fact]
     public void Missing_include_is_an_error_of_the_including_line()
     {
-        var node = _files.Write("node.conf", Reading.Node + "include \"gone.conf\"\n");
-        var error = Assert.Single(Reading.File(node).Errors);
+        var node = _files.Write("node.conf", TestConfig.Node + "include \"gone.conf\"\n");
+        var error = Assert.Single(TestConfig.File(node).Errors);
         Assert.Contains("gone.conf: there is no such file", error.Rule);
         Assert.EndsWith("node.conf:2", error.Source);
     }
 
     [Fact]
-    public void Include_cycle_is_an_error_that_names_the_circle()
+    public void Include_cycle_is_an_error_that_lists_the_files()
     {
         _files.Write("a.conf", "include \"b.conf\"");
         _files.Write("b.conf", "include \"a.conf\"");
-        var error = Assert.Single(Reading.File(_files.Write("node.conf", "include \"a.conf\"")).Errors);
+        var error = Assert.Single(TestConfig.File(_files.Write("node.conf", "include \"a.conf\"")).Errors);
         Assert.Contains("node.conf -> a.conf -> b.conf -> a.conf", error.Rule);
     }
 
     [Fact]
-    public void Include_of_an_address_is_refused()
+    public void Include_of_a_url_is_rejected()
     {
-        var error = Assert.Single(Reading.File(_files.Write("node.conf", "include url(\"http://10.77.0.1/x\")")).Errors);
+        var error = Assert.Single(TestConfig.File(_files.Write("node.conf", "include url(\"http://10.77.0.1/x\")")).Errors);
         Assert.Equal("only files can be included", error.Rule);
     }
 
@@ -64,41 +64,41 @@ public sealed class ConfigLoaderTests : IDisposable
     [InlineData("# include \"gone.conf\"")]
     [InlineData("// include \"gone.conf\"")]
     [InlineData("ha.cluster.name = ha # include \"gone.conf\"")]
-    public void Include_in_a_comment_is_none(string line)
+    public void Include_in_a_comment_is_ignored(string line)
     {
-        Reading.Good(Reading.Node + line);
+        TestConfig.ReadValid(TestConfig.Node + line);
     }
 
     [Theory]
     [InlineData("")]
     [InlineData("a\0b")]
-    public void Include_of_a_name_that_no_file_can_have_is_an_error(string name)
+    public void Include_of_an_invalid_file_name_is_an_error(string name)
     {
-        Assert.Single(Reading.File(_files.Write("node.conf", $"include \"{name}\"\n" + Reading.Node)).Errors);
+        Assert.Single(TestConfig.File(_files.Write("node.conf", $"include \"{name}\"\n" + TestConfig.Node)).Errors);
     }
 
     [Theory]
     [InlineData("")]
     [InlineData(" ")]
     [InlineData("a\0b")]
-    public void Name_that_no_file_can_have_is_an_error(string name)
+    public void Invalid_file_name_is_an_error(string name)
     {
-        Assert.Single(Reading.File(name).Errors);
+        Assert.Single(TestConfig.File(name).Errors);
     }
 
     [Fact]
-    public void File_without_an_end_is_an_error()
+    public void Endless_file_is_an_error()
     {
-        Assert.Contains("longer than", Assert.Single(Reading.File("/dev/zero").Errors).Rule);
+        Assert.Contains("longer than", Assert.Single(TestConfig.File("/dev/zero").Errors).Rule);
     }
 
     [Fact]
-    public void Includes_that_multiply_are_an_error()
+    public void Exponentially_growing_includes_are_an_error()
     {
         for (var i = 0; i < 40; i++)
             _files.Write($"{i}.conf", $"include \"{i + 1}.conf\"\ninclude \"{i + 1}.conf\"\n");
         _files.Write("40.conf", $"ha.node.weight = {new string(' ', 10_000)} 1");
-        Assert.Contains("longer than", Assert.Single(Reading.File(_files.Write("node.conf", "include \"0.conf\"")).Errors).Rule);
+        Assert.Contains("longer than", Assert.Single(TestConfig.File(_files.Write("node.conf", "include \"0.conf\"")).Errors).Rule);
     }
 
     [Theory]
@@ -106,16 +106,16 @@ public sealed class ConfigLoaderTests : IDisposable
     [InlineData("", "a.")]
     [InlineData("a=", "[")]
     [InlineData("a=", "[{a=")]
-    public void Deep_nesting_is_told_at_once(string start, string level)
+    public void Excessive_nesting_is_rejected(string start, string level)
     {
         var node = _files.Write("node.conf", start + string.Concat(Enumerable.Repeat(level, 200_000)));
-        Assert.Contains("nested deeper than 100", Assert.Single(Reading.File(node).Errors).Rule);
+        Assert.Contains("nested deeper than 100", Assert.Single(TestConfig.File(node).Errors).Rule);
     }
 
     [Fact]
     public void Missing_file_is_an_error()
     {
-        var error = Assert.Single(Reading.File("/nonexistent/node.conf").Errors);
+        var error = Assert.Single(TestConfig.File("/nonexistent/node.conf").Errors);
         Assert.Equal("cannot read the configuration: there is no such file (/nonexistent/node.conf)", error.ToString());
     }
 
@@ -123,32 +123,32 @@ public sealed class ConfigLoaderTests : IDisposable
     public void Environment_variables_are_filled_in()
     {
         Environment.SetEnvironmentVariable("HA_TEST_NODE", "h7");
-        Assert.Equal("h7", Reading.Good(Reading.Node + "ha.node.name = ${HA_TEST_NODE}").Services.Node.Name);
+        Assert.Equal("h7", TestConfig.ReadValid(TestConfig.Node + "ha.node.name = ${HA_TEST_NODE}").Services.Node.Name);
     }
 
     [Fact]
     public void Unknown_environment_variable_is_an_error()
     {
-        Assert.Contains("HA_TEST_NONE", Reading.Bad(Reading.Node + "ha.node.name = ${HA_TEST_NONE}").Rule);
+        Assert.Contains("HA_TEST_NONE", TestConfig.ReadSingleError(TestConfig.Node + "ha.node.name = ${HA_TEST_NONE}").Rule);
     }
 
     [Fact]
     public void Syntax_error_in_an_included_file_names_that_file()
     {
         _files.Write("cluster.conf", "ha {\n  node { weight = [1, 2 }\n}\n");
-        var error = Assert.Single(Reading.File(_files.Write("node.conf", "include \"cluster.conf\"\n" + Reading.Node)).Errors);
+        var error = Assert.Single(TestConfig.File(_files.Write("node.conf", "include \"cluster.conf\"\n" + TestConfig.Node)).Errors);
         Assert.StartsWith("not HOCON", error.Rule);
         Assert.Contains("cluster.conf:", error.Source);
     }
 
     [Fact]
-    public void Source_of_an_error_is_the_line_that_won()
+    public void Error_points_to_the_line_that_sets_the_effective_value()
     {
         _files.Write("cluster.conf", "ha {\n  node {\n    weight = 1\n  }\n}\n");
-        var node = _files.Write("node.conf", "include \"cluster.conf\"\n" + Reading.Node + "ha.node.weight = 5000\n");
-        Assert.EndsWith("node.conf:3", Assert.Single(Reading.File(node).Errors).Source);
-        var other = _files.Write("other.conf", "ha.node.weight = 5000\ninclude \"cluster.conf\"\nha.node.weight = 5\n" + Reading.Node);
-        Assert.Empty(Reading.File(other).Errors);
+        var node = _files.Write("node.conf", "include \"cluster.conf\"\n" + TestConfig.Node + "ha.node.weight = 5000\n");
+        Assert.EndsWith("node.conf:3", Assert.Single(TestConfig.File(node).Errors).Source);
+        var other = _files.Write("other.conf", "ha.node.weight = 5000\ninclude \"cluster.conf\"\nha.node.weight = 5\n" + TestConfig.Node);
+        Assert.Empty(TestConfig.File(other).Errors);
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class ConfigLoaderTests : IDisposable
     }
 
     [Fact]
-    public void Scanner_ends_on_any_text()
+    public void Scanner_terminates_on_random_input()
     {
         var random = new Random(4711);
         const string Alphabet = "ab.=:{}[]\"\\\n ,#/$include(";

@@ -15,7 +15,7 @@ public sealed class ExampleConfTests
     [MemberData(nameof(Examples))]
     public void Example_loads(string name)
     {
-        Assert.Empty(Reading.File(Path.Combine(Folder(), name)).Errors);
+        Assert.Empty(TestConfig.File(Path.Combine(Folder(), name)).Errors);
     }
 
     [Fact]

@@ -2,13 +2,13 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>Binds of frontends, what comes before the payload, and where sessions are logged.</summary>
+/// <summary>Frontend binds, PROXY protocol and SNI settings, and the destination of the session log.</summary>
 public sealed class FrontendReaderTests
 {
     [Fact]
-    public void Frontend_says_what_comes_before_the_payload()
+    public void Proxy_protocol_and_server_name_settings_are_read()
     {
-        var settings = Reading.Good(Reading.Node + Reading.App + """
+        var settings = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app.servers.s2 { address = "[2001:db8::2]:8080", send-proxy = v2 }
             ha.backends.shop.servers.s1.address = "10.77.0.12:8081"
             ha.frontends.www { bind = ["*:443", "[::]:443", "[2001:db8::1]:80"], backend = app, accept-proxy = true, defer-accept = true, log = false
@@ -23,12 +23,12 @@ public sealed class FrontendReaderTests
     }
 
     [Fact]
-    public void Disabled_frontend_is_checked_and_not_opened()
+    public void Disabled_frontend_is_validated_but_not_opened()
     {
-        const string Two = Reading.Node + Reading.App + "ha.frontends { www { bind = \"*:80\", backend = app }, next { bind = \"*:80\", disabled = true, backend = ";
+        const string Two = TestConfig.Node + TestConfig.App + "ha.frontends { www { bind = \"*:80\", backend = app }, next { bind = \"*:80\", disabled = true, backend = ";
 
-        Assert.Equal("www", Assert.Single(Reading.Good(Two + "app } }").Services.Frontends).Name);
-        Assert.Equal("ha.frontends.next.backend", Reading.Bad(Two + "ap } }").Path);
+        Assert.Equal("www", Assert.Single(TestConfig.ReadValid(Two + "app } }").Services.Frontends).Name);
+        Assert.Equal("ha.frontends.next.backend", TestConfig.ReadSingleError(Two + "ap } }").Path);
     }
 
     [Theory]
@@ -37,10 +37,10 @@ public sealed class FrontendReaderTests
     [InlineData("server-names = [\"shop.example.org shap\"]", "server-names", "must be the name of a backend")]
     [InlineData("bind = \"[::1%eth0]:80\"", "bind", "[IPV6-ADDRESS]:PORT")]
     [InlineData("bind = \"::1:80\"", "bind", "[IPV6-ADDRESS]:PORT")]
-    public void Rejects_odd_names_and_binds(string line, string key, string rule)
+    public void Rejects_invalid_server_names_and_binds(string line, string key, string rule)
     {
         var bind = line.StartsWith("bind", StringComparison.Ordinal) ? "" : "bind = \"*:80\", ";
-        var error = Reading.Bad(Reading.Node + Reading.App + $"ha.frontends.www {{ {bind}backend = app, {line} }}");
+        var error = TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + $"ha.frontends.www {{ {bind}backend = app, {line} }}");
         Assert.StartsWith($"ha.frontends.www.{key}", error.Path);
         Assert.Contains(rule, error.Rule);
     }
@@ -52,9 +52,9 @@ public sealed class FrontendReaderTests
     [InlineData("syslog:10.77.0.1:514", "", "10.77.0.1:514")]
     [InlineData("syslog:[::1]:514", "", "[::1]:514")]
     [InlineData("syslog:/dev/log", "", "/dev/log")]
-    public void Session_log_goes_where_it_is_told(string to, string? file, string? syslog)
+    public void Session_log_destination_is_read(string to, string? file, string? syslog)
     {
-        var log = Reading.Good(Reading.Node + $"ha.log.sessions {{ to = \"{to}\", sample = 10, facility = local3 }}").SessionLog;
+        var log = TestConfig.ReadValid(TestConfig.Node + $"ha.log.sessions {{ to = \"{to}\", sample = 10, facility = local3 }}").SessionLog;
         Assert.Equal((file, syslog), (log?.File, log?.Syslog?.ToString()));
         if (log is not null)
             Assert.Equal((19, 10), (log.Facility, log.Sample));
@@ -64,6 +64,6 @@ public sealed class FrontendReaderTests
     [InlineData("sessions.log")]
     [InlineData("syslog:*:514")]
     [InlineData("syslog:host:514")]
-    public void Rejects_session_logs_that_go_nowhere(string to) =>
-        Assert.Equal("ha.log.sessions.to", Reading.Bad(Reading.Node + $"ha.log.sessions.to = \"{to}\"").Path);
+    public void Rejects_invalid_session_log_destinations(string to) =>
+        Assert.Equal("ha.log.sessions.to", TestConfig.ReadSingleError(TestConfig.Node + $"ha.log.sessions.to = \"{to}\"").Path);
 }

@@ -3,13 +3,16 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>A file as a whole: examples, defaults, unknown keys, how errors are told. Single keys are in the tests beside it, rules between keys in HaConfigValidatorTests.</summary>
+/// <summary>
+/// Whole-file behaviour: examples, defaults, unknown keys and error reporting. The neighbouring test classes cover single keys;
+/// HaConfigValidatorTests covers constraints between keys.
+/// </summary>
 public sealed class HaConfigReaderTests
 {
     [Fact]
-    public void Example_of_the_design_is_read_whole()
+    public void Design_example_is_read_completely()
     {
-        var settings = Reading.Good("""
+        var settings = TestConfig.ReadValid("""
             ha {
               node    { name = h1, interface = eth0, address = 10.77.0.11, weight = 100 }
               cluster { name = ha, port = 4053, seeds = ["10.77.0.11:4053", "10.77.0.12:4053"], tls { } }
@@ -39,21 +42,21 @@ public sealed class HaConfigReaderTests
     [Fact]
     public void Host_name_and_first_address_of_the_interface_are_the_defaults_of_the_node()
     {
-        var node = Reading.Good("ha.node.interface = eth0").Services.Node;
+        var node = TestConfig.ReadValid("ha.node.interface = eth0").Services.Node;
         Assert.Equal(("host-name", "10.77.0.11"), (node.Name, node.Address.ToString()));
     }
 
     [Fact]
-    public void Address_left_behind_by_a_killed_owner_is_not_taken_for_the_nodes_own()
+    public void Leftover_vip_address_is_not_used_as_the_node_address()
     {
-        var error = Reading.Bad("ha.node.interface = eth0\nha.vips.web { id = 1, addresses = [\"10.77.0.11/24\"] }");
+        var error = TestConfig.ReadSingleError("ha.node.interface = eth0\nha.vips.web { id = 1, addresses = [\"10.77.0.11/24\"] }");
         Assert.Equal("ha.node.address", error.Path);
     }
 
     [Fact]
     public void Akka_block_is_kept()
     {
-        Assert.Contains("\"loglevel\" = \"DEBUG\"", Reading.Good(Reading.Node + "akka { loglevel = DEBUG }").Akka);
+        Assert.Contains("\"loglevel\" = \"DEBUG\"", TestConfig.ReadValid(TestConfig.Node + "akka { loglevel = DEBUG }").Akka);
     }
 
     [Theory]
@@ -66,15 +69,15 @@ public sealed class HaConfigReaderTests
     [InlineData("ha.admin.http.port = 9000", "ha.admin.http.port", "known here: auth, bind, certificate")]
     public void Rejects_unknown_keys_and_names_the_nearest(string line, string path, string rule)
     {
-        var error = Reading.Bad(Reading.Node + Reading.App + line);
+        var error = TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + line);
         Assert.Equal(path, error.Path);
         Assert.Contains(rule, error.Rule);
     }
 
     [Fact]
-    public void Bad_default_is_told_once_however_many_take_it()
+    public void Invalid_default_is_reported_once_for_all_entries_that_inherit_it()
     {
-        var error = Reading.Bad(Reading.Node + """
+        var error = TestConfig.ReadSingleError(TestConfig.Node + """
             ha.vip-defaults.weight = 1000
             ha.vips { a { id = 1, addresses = ["10.77.0.101/24"] }, b { id = 2, addresses = ["10.77.0.102/24"] } }
             """);
@@ -84,21 +87,21 @@ public sealed class HaConfigReaderTests
     [Fact]
     public void Control_characters_of_a_value_do_not_reach_the_terminal()
     {
-        Assert.Contains("= h?[31m1?x: ", Reading.Bad(Reading.Node + "ha.node.name = \"h\\u001b[31m1\\nx\"").ToString());
+        Assert.Contains("= h?[31m1?x: ", TestConfig.ReadSingleError(TestConfig.Node + "ha.node.name = \"h\\u001b[31m1\\nx\"").ToString());
     }
 
     [Fact]
-    public void Bad_list_of_addresses_is_told_once()
+    public void Invalid_address_list_is_reported_once()
     {
-        Assert.Equal("ha.vips.web.addresses", Reading.Bad(Reading.Node + "ha.vips.web { id = 1, addresses = [[]] }").Path);
+        Assert.Equal("ha.vips.web.addresses", TestConfig.ReadSingleError(TestConfig.Node + "ha.vips.web { id = 1, addresses = [[]] }").Path);
     }
 
     [Theory]
     [InlineData("")]
     [InlineData("ha.node.address = \"\"")]
-    public void Interface_that_is_not_there_is_told_where_it_stands(string more)
+    public void Missing_interface_is_reported_with_its_source_line(string more)
     {
-        var error = Reading.Bad("ha.node.weight = 1\nha.node.interface = ens18\n" + more).ToString();
+        var error = TestConfig.ReadSingleError("ha.node.weight = 1\nha.node.interface = ens18\n" + more).ToString();
         Assert.StartsWith("ha.node.interface = ens18: must be an interface of this machine, which has eth0, eth1;", error);
         Assert.EndsWith("node.conf:2)", error);
     }
@@ -106,6 +109,6 @@ public sealed class HaConfigReaderTests
     [Fact]
     public void Interface_of_the_node_must_be_given()
     {
-        Assert.Equal("ha.node.interface", Assert.Single(Reading.Text("ha.node.address = 10.77.0.11").Errors).Path);
+        Assert.Equal("ha.node.interface", Assert.Single(TestConfig.Text("ha.node.address = 10.77.0.11").Errors).Path);
     }
 }

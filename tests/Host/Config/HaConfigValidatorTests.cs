@@ -2,7 +2,7 @@ namespace HaActors.Host.Tests.Config;
 
 public sealed class HaConfigValidatorTests
 {
-    private const string Two = Reading.Node + Reading.App;
+    private const string Two = TestConfig.Node + TestConfig.App;
 
     public static TheoryData<string, string, string, string> Rules => new()
     {
@@ -190,28 +190,28 @@ public sealed class HaConfigValidatorTests
 
     [Theory]
     [MemberData(nameof(Rules))]
-    public void Accepts_vips_that_keep_the_rule(string good, string bad, string path, string rule)
+    public void Accepts_valid_vips(string good, string bad, string path, string rule)
     {
         Assert.NotEmpty(bad + path + rule);
-        Reading.Good($"{Two}ha.vips {{ {good} }}");
+        TestConfig.ReadValid($"{Two}ha.vips {{ {good} }}");
     }
 
     [Fact]
-    public void Rejects_a_template_that_makes_the_name_of_another_server()
+    public void Rejects_a_template_that_duplicates_a_server_name()
     {
-        static string With(int count) => Reading.Node + $"ha.backends.b.servers {{ web12 {{ address = \"h:1\" }}, web {{ address = \"h:2\", template = {count} }} }}";
-        Reading.Good(With(11));
-        var error = Reading.Bad(With(12));
+        static string With(int count) => TestConfig.Node + $"ha.backends.b.servers {{ web12 {{ address = \"h:1\" }}, web {{ address = \"h:2\", template = {count} }} }}";
+        TestConfig.ReadValid(With(11));
+        var error = TestConfig.ReadSingleError(With(12));
         Assert.Equal(("ha.backends.b.servers.web.template", "12"), (error.Path, error.Value));
         Assert.Contains("web12 is there twice", error.Rule);
     }
 
     [Theory]
     [MemberData(nameof(Rules))]
-    public void Rejects_vips_that_break_the_rule(string good, string bad, string path, string rule)
+    public void Rejects_invalid_vips(string good, string bad, string path, string rule)
     {
         Assert.NotEmpty(good);
-        var result = Reading.Text($"{Two}ha.vips {{ {bad} }}");
+        var result = TestConfig.Text($"{Two}ha.vips {{ {bad} }}");
         var error = Assert.Single(result.Errors);
         Assert.Contains(error.Path, result.Keys);
         Assert.Equal(path, error.Path);
@@ -229,24 +229,24 @@ public sealed class HaConfigValidatorTests
 
     [Theory]
     [MemberData(nameof(Binds))]
-    public void Accepts_frontends_that_keep_the_rule(string good, string bad, string rule)
+    public void Accepts_valid_frontends(string good, string bad, string rule)
     {
         Assert.NotEmpty(bad + rule);
-        Reading.Good($"{Two}ha.frontends {{ {good} }}");
+        TestConfig.ReadValid($"{Two}ha.frontends {{ {good} }}");
     }
 
     [Theory]
     [MemberData(nameof(Binds))]
-    public void Rejects_frontends_that_break_the_rule(string good, string bad, string rule)
+    public void Rejects_invalid_frontends(string good, string bad, string rule)
     {
         Assert.NotEmpty(good);
-        Assert.Contains(rule, Reading.Bad($"{Two}ha.frontends {{ {bad} }}").Rule);
+        Assert.Contains(rule, TestConfig.ReadSingleError($"{Two}ha.frontends {{ {bad} }}").Rule);
     }
 
     [Fact]
     public void Rejects_a_node_address_that_the_interface_does_not_have()
     {
-        var error = Reading.Bad("ha.node { interface = eth0, address = 10.77.0.12 }");
+        var error = TestConfig.ReadSingleError("ha.node { interface = eth0, address = 10.77.0.12 }");
         Assert.Equal("ha.node.address = 10.77.0.12: must be an address of eth0, which has 10.77.0.11/24",
             error.ToString()[..error.ToString().IndexOf(" (", StringComparison.Ordinal)]);
     }
@@ -256,45 +256,45 @@ public sealed class HaConfigValidatorTests
     [InlineData("http { bind = \"127.0.0.1:4053\" }", "http { bind = \"*:4053\" }", "must leave 10.77.0.11:4053 to ha.cluster.port")]
     [InlineData("http { bind = \"10.77.0.11:9110\" }", "http { bind = \"127.0.0.1:9110\" }", "must leave 127.0.0.1:9110 to ha.admin.pbm.port")]
     [InlineData("http { bind = \"127.0.0.1:9000\" }", "http { bind = \"127.0.0.1:80\" }", "must leave 127.0.0.1:80 to ha.admin.http.bind")]
-    public void Rejects_a_port_of_two_uses(string good, string bad, string rule)
+    public void Rejects_conflicting_ports(string good, string bad, string rule)
     {
         const string Www = Two + "ha.frontends.www { bind = \"*:80\", backend = app }\n";
-        Reading.Good($"{Www}ha.admin {{ {good} }}");
-        Assert.Equal(rule, Reading.Bad($"{Www}ha.admin {{ {bad} }}").Rule);
+        TestConfig.ReadValid($"{Www}ha.admin {{ {good} }}");
+        Assert.Equal(rule, TestConfig.ReadSingleError($"{Www}ha.admin {{ {bad} }}").Rule);
     }
 
     [Theory]
     [InlineData("mode = http", "mode = tcp")]
     [InlineData("mode = tcp }, b { bind = \"*:81\", backend = app, mode = http", "mode = tcp }, b { bind = \"*:81\", backend = other, mode = http")]
-    public void Rejects_a_cookie_that_no_request_can_carry(string good, string bad)
+    public void Rejects_a_cookie_on_a_backend_without_an_http_frontend(string good, string bad)
     {
         const string Cookie = Two + "ha.backends.app.cookie.name = SRV\nha.backends.other.servers.s.address = \"10.77.0.12:81\"\n";
-        Reading.Good($"{Cookie}ha.frontends {{ a {{ bind = \"*:80\", backend = app, {good} }} }}");
-        var error = Reading.Bad($"{Cookie}ha.frontends {{ a {{ bind = \"*:80\", backend = app, {bad} }} }}");
+        TestConfig.ReadValid($"{Cookie}ha.frontends {{ a {{ bind = \"*:80\", backend = app, {good} }} }}");
+        var error = TestConfig.ReadSingleError($"{Cookie}ha.frontends {{ a {{ bind = \"*:80\", backend = app, {bad} }} }}");
         Assert.Equal("ha.backends.app.cookie.name", error.Path);
         Assert.Contains("needs requests; frontend a has mode tcp", error.Rule);
     }
 
     [Fact]
     public void Accepts_a_cookie_of_the_defaults_for_backends_of_mode_tcp() =>
-        Reading.Good(Two + "ha.backend-defaults.cookie.name = SRV\nha.frontends.a { bind = \"*:80\", backend = app }");
+        TestConfig.ReadValid(Two + "ha.backend-defaults.cookie.name = SRV\nha.frontends.a { bind = \"*:80\", backend = app }");
 
     [Theory]
     [InlineData("", true)]
     [InlineData(", home = h2, address-owner = true", false)]
-    public void Own_address_of_another_node_is_no_vip_unless_that_node_owns_it(string more, bool isRefused)
+    public void Peer_address_is_rejected_as_a_vip_unless_that_peer_is_the_address_owner(string more, bool isRefused)
     {
         var text = $"{Two}ha.cluster.seeds = [\"10.77.0.11:4053\", \"10.77.0.12:4053\"]\nha.vips.a {{ id = 1, addresses = [\"10.77.0.12/24\"]{more} }}";
         if (!isRefused)
-            Reading.Good(text);
+            TestConfig.ReadValid(text);
         else
-            Assert.Equal("ha.vips.a.addresses = 10.77.0.12/24: must not be the own address of a node, as ha.cluster.seeds has it", Reading.Bad(text).Text);
+            Assert.Equal("ha.vips.a.addresses = 10.77.0.12/24: must not be the own address of a node, as ha.cluster.seeds has it", TestConfig.ReadSingleError(text).Text);
     }
 
     [Fact]
-    public void Value_of_the_defaults_that_breaks_a_rule_is_told_once_and_where_it_stands()
+    public void Invalid_inherited_value_is_reported_once_at_the_defaults_block()
     {
-        var error = Reading.Bad($$"""
+        var error = TestConfig.ReadSingleError($$"""
             {{Two}}ha.vip-defaults.password = secret
             ha.vips {
               a { id = 1, addresses = ["10.77.0.101/24"], protocol = vrrp2 }
@@ -308,9 +308,9 @@ public sealed class HaConfigValidatorTests
     }
 
     [Fact]
-    public void Default_that_makes_two_entries_equal_is_told_of_the_second_entry()
+    public void Conflict_caused_by_a_default_is_reported_at_the_second_entry()
     {
-        var error = Reading.Bad($$"""
+        var error = TestConfig.ReadSingleError($$"""
             {{Two}}ha.vip-defaults.virtual-mac = on
             ha.vips {
               a { id = 1, addresses = ["10.77.0.101/24"] }
@@ -322,11 +322,11 @@ public sealed class HaConfigValidatorTests
         Assert.EndsWith("node.conf:6", error.Source);
     }
 
-    /// <summary>A path that no reader asks for is a slip in the rule, and its error would only name the block around.</summary>
+    /// <summary>A path that no reader requests is a bug in the validator, and its error would point only to the enclosing block.</summary>
     [Fact]
-    public void Broken_rules_of_backends_name_keys_that_are_read()
+    public void Backend_validation_errors_name_known_keys()
     {
-        var result = Reading.Text(Two + """
+        var result = TestConfig.Text(Two + """
             ha.frontends {
               web { bind = "*:80", mode = http, backend = tls }
               raw { bind = "*:81", backend = requests }

@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Config;
 public sealed class HttpReaderTests
 {
     [Fact]
-    public void Frontend_of_mode_tcp_has_nothing_of_http() => Assert.Null(Read("mode = tcp"));
+    public void Tcp_frontend_has_no_http_settings() => Assert.Null(Read("mode = tcp"));
 
     [Fact]
     public void Defaults_of_mode_http_are_those_of_the_settings()
@@ -14,7 +14,7 @@ public sealed class HttpReaderTests
         var http = Read("mode = http")!;
         Assert.Equal(new HttpSettings { Rules = http.Rules, ResponseRules = http.ResponseRules, ErrorFiles = http.ErrorFiles }, http);
         Assert.Empty(http.Rules);
-        var pool = Reading.Good(Reading.Node + Reading.App).Services.Backends[0].Http;
+        var pool = TestConfig.ReadValid(TestConfig.Node + TestConfig.App).Services.Backends[0].Http;
         Assert.Equal(new HttpPoolSettings { Rules = pool.Rules, ResponseRules = pool.ResponseRules, ErrorFiles = pool.ErrorFiles }, pool);
     }
 
@@ -23,7 +23,7 @@ public sealed class HttpReaderTests
     {
         using var files = new TempFiles();
         var page = files.Write("503", "sorry");
-        var backend = Reading.Good(Frontend("mode = http") + "\nha.backends.app { acls { api = \"path /a\" }, rules = [\"set-path /b if api\"]\n"
+        var backend = TestConfig.ReadValid(Frontend("mode = http") + "\nha.backends.app { acls { api = \"path /a\" }, rules = [\"set-path /b if api\"]\n"
             + $"response-rules = [\"del-header Server\"], forwarded-for = true, error-files {{ 503 = \"{page}\" }}, timeout-server = 5m }}").Services.Backends[0];
 
         Assert.Equal(new HttpAction.SetPath("/b"), Assert.Single(backend.Http.Rules).Action);
@@ -34,32 +34,32 @@ public sealed class HttpReaderTests
     }
 
     [Fact]
-    public void Backend_without_servers_must_answer()
+    public void Backend_without_servers_needs_a_rule_that_responds()
     {
-        Assert.Empty(Reading.Good(Frontend("mode = http") + "\nha.backends.gone.rules = [\"deny 404\"]").Services.Backends.Single(backend => backend.Name == "gone").Servers);
-        Assert.Equal("ha.backends.gone.servers", Reading.Bad(Frontend("mode = http") + "\nha.backends.gone { }").Path);
+        Assert.Empty(TestConfig.ReadValid(Frontend("mode = http") + "\nha.backends.gone.rules = [\"deny 404\"]").Services.Backends.Single(backend => backend.Name == "gone").Servers);
+        Assert.Equal("ha.backends.gone.servers", TestConfig.ReadSingleError(Frontend("mode = http") + "\nha.backends.gone { }").Path);
     }
 
     [Fact]
     public void Frontend_of_mode_http_needs_no_backend()
     {
-        Assert.Equal("", Reading.Good(Reading.Node + "ha.frontends.www { bind = \"*:80\", mode = http, rules = [\"deny 404\"] }").Services.Frontends[0].Backend);
-        Assert.Equal("ha.frontends.www.backend", Reading.Bad(Reading.Node + "ha.frontends.www { bind = \"*:80\" }").Path);
+        Assert.Equal("", TestConfig.ReadValid(TestConfig.Node + "ha.frontends.www { bind = \"*:80\", mode = http, rules = [\"deny 404\"] }").Services.Frontends[0].Backend);
+        Assert.Equal("ha.frontends.www.backend", TestConfig.ReadSingleError(TestConfig.Node + "ha.frontends.www { bind = \"*:80\" }").Path);
     }
 
     [Theory]
     [InlineData("http", "rules = [\"use-backend app\"]")]
     [InlineData("http", "rules = [\"deny if nobody\"]")]
     [InlineData("tcp", "rules = [deny]")]
-    public void Bad_rule_of_a_backend_is_refused_with_its_place(string mode, string keys) =>
-        Assert.StartsWith("ha.backends.app.rules", Reading.Bad(Frontend($"mode = {mode}") + $"\nha.backends.app {{ {keys} }}").Path);
+    public void Invalid_backend_rule_is_rejected_with_its_path(string mode, string keys) =>
+        Assert.StartsWith("ha.backends.app.rules", TestConfig.ReadSingleError(Frontend($"mode = {mode}") + $"\nha.backends.app {{ {keys} }}").Path);
 
     [Fact]
     public void Captured_headers_have_a_length()
     {
         var http = Read("mode = http, capture-request-headers = [Host, \"User-Agent 100\"], capture-response-headers = [\"Location 256\"]")!;
         Assert.Equal<HeaderCapture>([new HeaderCapture("Host", 64), new HeaderCapture("User-Agent", 100)], http.RequestCaptures);
-        Assert.Equal<HeaderCapture>([new HeaderCapture("Location", 256)], http.AnswerCaptures);
+        Assert.Equal<HeaderCapture>([new HeaderCapture("Location", 256)], http.ResponseCaptures);
     }
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class HttpReaderTests
     [InlineData("\"Host 1 2\"")]
     [InlineData("\"Ho:st\"")]
     [InlineData("a, b, c, d, e, f, g, h, i")]
-    public void Captured_header_that_is_none_is_refused(string headers)
+    public void Invalid_header_capture_is_rejected(string headers)
     {
         Assert.StartsWith("ha.frontends.www.capture-request-headers", Bad($"mode = http, capture-request-headers = [{headers}]").Path);
     }
@@ -93,7 +93,7 @@ public sealed class HttpReaderTests
     [InlineData("set-header X %[hdr(host),field(1,:),lower]", "SetHeader { Name = X, Value = %[hdr(host),field(1,:),lower] }")]
     [InlineData("set-path /x%[path]", "SetPath { Path = /x%[path] }")]
     [InlineData("replace-path ^/a/(.*) /\\\\1", "ReplacePath { Regex = ^/a/(.*), With = /\\1 }")]
-    public void Rule_says_what_to_do(string rule, string action)
+    public void Rule_is_parsed_into_its_action(string rule, string action)
     {
         var read = Assert.Single(Read($"mode = http, rules = [\"{rule}\"]")!.Rules);
         Assert.Equal(action, read.Action.ToString());
@@ -129,7 +129,7 @@ public sealed class HttpReaderTests
     [InlineData("deny if api inner")]
     [InlineData("deny if bad-status")]
     [InlineData("use-backend nowhere")]
-    public void Bad_rule_is_refused_with_its_place(string rule)
+    public void Invalid_rule_is_rejected_with_its_path(string rule)
     {
         var error = Bad($"mode = http, rules = [\"{rule}\"], acls {{ api = \"path /a\", inner = \"src 10.0.0.0/8\", bad-status = \"status 500\" }}");
         Assert.StartsWith("ha.frontends.www.rules", error.Path);
@@ -139,7 +139,7 @@ public sealed class HttpReaderTests
     [InlineData("deny")]
     [InlineData("set-header X %[path]")]
     [InlineData("del-header X if api")]
-    public void Rule_for_answers_knows_answers_only(string rule) =>
+    public void Response_rule_rejects_request_only_actions_and_values(string rule) =>
         Assert.StartsWith("ha.frontends.www.response-rules", Bad($"mode = http, response-rules = [\"{rule}\"], acls {{ api = \"path /a\" }}").Path);
 
     [Theory]
@@ -152,7 +152,7 @@ public sealed class HttpReaderTests
     [InlineData("fhdr-beg(X-A) bot", "fullheader", "X-A", "Begin", false)]
     [InlineData("var-end(txn.a) x", "variable", "txn.a", "End", false)]
     [InlineData("method GET PUT", "method", "", "Exact", false)]
-    public void Acl_says_what_is_compared(string acl, string subject, string name, string match, bool ignoreCase)
+    public void Acl_is_parsed_into_subject_and_match_type(string acl, string subject, string name, string match, bool ignoreCase)
     {
         var text = Assert.IsType<HttpCondition.Text>(Condition(acl, "a"));
         Assert.Equal(subject, text.Subject.ToString(), ignoreCase: true);
@@ -180,11 +180,11 @@ public sealed class HttpReaderTests
     [InlineData("status 1-2-3")]
     [InlineData("method")]
     [InlineData("")]
-    public void Bad_acl_is_refused_with_its_place(string acl) =>
+    public void Invalid_acl_is_rejected_with_its_path(string acl) =>
         Assert.Equal("ha.frontends.www.acls.a", Bad($"mode = http, acls {{ a = \"{acl}\" }}").Path);
 
     [Fact]
-    public void Values_of_an_acl_may_stand_in_a_file()
+    public void Acl_values_can_come_from_a_file()
     {
         using var files = new TempFiles();
         var file = files.Write("office.lst", "# the office\n10.1.0.0/16\n\n 10.2.0.1 \n");
@@ -215,7 +215,7 @@ public sealed class HttpReaderTests
     }
 
     [Fact]
-    public void Tls_server_names_choose_nothing_in_mode_http()
+    public void Server_names_are_rejected_in_mode_http()
     {
         var error = Bad("mode = http, server-names = [\"a.example app\"]");
         Assert.Equal("ha.frontends.www.server-names", error.Path);
@@ -235,7 +235,7 @@ public sealed class HttpReaderTests
     [Theory]
     [InlineData("<h1>sorry</h1>", "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 14\r\n")]
     [InlineData("HTTP/1.0 503 Sorry\nConnection: close\nX: 1\n\n<h1>sorry</h1>", "HTTP/1.1 503 Sorry\r\nX: 1\r\nContent-Length: 14\r\nConnection: close\r\n\r\n")]
-    public void Error_file_is_a_page_or_a_whole_reply(string file, string reply)
+    public void Error_file_is_a_body_or_a_complete_response(string file, string reply)
     {
         using var files = new TempFiles();
         var path = files.Write("503.http", file);
@@ -252,16 +252,16 @@ public sealed class HttpReaderTests
         Assert.Equal($"ha.frontends.www.error-files.{status}", Bad($"mode = http, error-files {{ {status} = \"{file}\" }}").Path);
 
     [Fact]
-    public void Two_servers_cannot_have_one_cookie() => Assert.Equal(
+    public void Two_servers_cannot_share_a_cookie_value() => Assert.Equal(
         "ha.backends.app.servers.s2.cookie",
-        Reading.Bad(Reading.Node + Reading.App + "ha.backends.app { cookie.name = S, servers.s2 { address = \"10.77.0.13:80\", cookie = s1 } }").Path);
+        TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + "ha.backends.app { cookie.name = S, servers.s2 { address = \"10.77.0.13:80\", cookie = s1 } }").Path);
 
     private static HttpCondition? Condition(string acl, string condition) =>
         Read($"mode = http, acls {{ a = \"{acl}\" }}, rules = [\"deny if {condition}\"]")!.Rules[0].When;
 
-    private static string Frontend(string keys) => Reading.Node + Reading.App + $"ha.frontends.www {{ bind = \"*:80\", backend = app, {keys} }}";
+    private static string Frontend(string keys) => TestConfig.Node + TestConfig.App + $"ha.frontends.www {{ bind = \"*:80\", backend = app, {keys} }}";
 
-    private static HttpSettings? Read(string keys) => Reading.Good(Frontend(keys)).Services.Frontends[0].Http;
+    private static HttpSettings? Read(string keys) => TestConfig.ReadValid(Frontend(keys)).Services.Frontends[0].Http;
 
-    private static ConfigError Bad(string keys) => Reading.Bad(Frontend(keys));
+    private static ConfigError Bad(string keys) => TestConfig.ReadSingleError(Frontend(keys));
 }

@@ -1,14 +1,14 @@
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>What a frontend of mode kernel takes, and what is refused because Linux does not do it.</summary>
+/// <summary>The settings that a kernel-mode frontend accepts, and those rejected because the kernel cannot apply them.</summary>
 public sealed class KernelModeReaderTests
 {
-    private const string Start = Reading.Node + Reading.App;
+    private const string Start = TestConfig.Node + TestConfig.App;
 
     [Fact]
-    public void Frontend_takes_connections_and_datagrams()
+    public void Frontend_accepts_tcp_and_udp_binds()
     {
-        var www = Reading.Good(Start + "ha.frontends.www { mode = kernel, bind = [\"10.77.0.11:53\", \"udp 10.77.0.11:53\", \"udp *:54-55\"], backend = app }").Services.Frontends[0];
+        var www = TestConfig.ReadValid(Start + "ha.frontends.www { mode = kernel, bind = [\"10.77.0.11:53\", \"udp 10.77.0.11:53\", \"udp *:54-55\"], backend = app }").Services.Frontends[0];
 
         Assert.Equal(["10.77.0.11:53", "udp 10.77.0.11:53", "udp 0.0.0.0:54", "udp 0.0.0.0:55"], www.Endpoints);
         Assert.Null(www.Http);
@@ -17,7 +17,7 @@ public sealed class KernelModeReaderTests
     [Fact]
     public void Defaults_of_other_frontends_and_backends_do_not_matter()
     {
-        var settings = Reading.Good(Start + """
+        var settings = TestConfig.ReadValid(Start + """
             ha.frontend-defaults { timeout-client = 5m, maxconn = 100, log = false, forwarded-for = true }
             ha.backend-defaults { retries = 1, timeout-server = 5m }
             ha.frontends.www { mode = kernel, bind = "*:80", backend = app }
@@ -47,9 +47,9 @@ public sealed class KernelModeReaderTests
     [InlineData("ha.frontends.raw { bind = \"10.77.0.11:80\", backend = app }", "ha.frontends.www.bind", "must leave port 80 to frontend raw")]
     [InlineData("ha.frontends.raw { mode = kernel, bind = \"udp *:53\", backend = app }", "ha.frontends.raw.bind", "must be bound once")]
     [InlineData("ha.frontends.raw { bind = \"udp *:54\", backend = app }", "ha.frontends.raw.bind", "needs mode = kernel")]
-    public void What_linux_does_not_do_is_refused(string line, string path, string rule)
+    public void Settings_unsupported_in_kernel_mode_are_rejected(string line, string path, string rule)
     {
-        var error = Reading.Bad($"{Start}ha.frontends.www {{ mode = kernel, bind = [\"*:80\", \"udp *:53\"], backend = app }}\n{line}");
+        var error = TestConfig.ReadSingleError($"{Start}ha.frontends.www {{ mode = kernel, bind = [\"*:80\", \"udp *:53\"], backend = app }}\n{line}");
 
         Assert.Equal(path, error.Path);
         Assert.Contains(rule, error.Rule, StringComparison.Ordinal);
@@ -58,7 +58,7 @@ public sealed class KernelModeReaderTests
     [Fact]
     public void Backend_may_serve_the_proxy_as_well()
     {
-        var settings = Reading.Good(Start + """
+        var settings = TestConfig.ReadValid(Start + """
             ha.backends.app { timeout-server = 5m, retries = 1 }
             ha.frontends { www { mode = kernel, bind = "*:80", backend = app }, raw { bind = "*:81", backend = app } }
             """);

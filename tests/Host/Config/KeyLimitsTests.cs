@@ -1,6 +1,6 @@
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>The rule of each single key: values within it and outside of it.</summary>
+/// <summary>Valid and invalid values of each key.</summary>
 public sealed class KeyLimitsTests
 {
     public static TheoryData<string, string, string> Limits => new()
@@ -93,21 +93,21 @@ public sealed class KeyLimitsTests
 
     [Theory]
     [MemberData(nameof(Limits))]
-    public void Accepts_values_within_the_rule_of_a_key(string path, string good, string bad)
+    public void Accepts_valid_values(string path, string good, string bad)
     {
         Assert.NotEqual(good, bad);
         foreach (var value in good.Split('|'))
-            Reading.Good($"{Reading.Node}{Reading.App}{path} = {value}");
+            TestConfig.ReadValid($"{TestConfig.Node}{TestConfig.App}{path} = {value}");
     }
 
     [Theory]
     [MemberData(nameof(Limits))]
-    public void Rejects_values_outside_the_rule_of_a_key_with_path_and_source(string path, string good, string bad)
+    public void Rejects_invalid_values_with_path_and_source(string path, string good, string bad)
     {
         Assert.NotEqual(good, bad);
         foreach (var value in bad.Split('|'))
         {
-            var error = Reading.Bad($"{Reading.Node}{Reading.App}{path} = {value}");
+            var error = TestConfig.ReadSingleError($"{TestConfig.Node}{TestConfig.App}{path} = {value}");
             Assert.StartsWith(path.Replace("\"", ""), error.Path);
             Assert.EndsWith("node.conf:3", error.Source);
         }

@@ -7,7 +7,7 @@ public sealed class LimitReaderTests
     private const string Http = "mode = http, acls { login = \"path /login\", inner = \"src 10.0.0.0/8\" }";
 
     [Fact]
-    public void Limit_says_who_may_do_how_much_and_what_follows()
+    public void Limit_key_threshold_and_action_are_read()
     {
         var limit = Read("over = \"src/24/48 conn-rate 20/10s\", then = \"ban 10m\", size = 1000000");
 
@@ -27,15 +27,15 @@ public sealed class LimitReaderTests
     [InlineData("cook(id) http-req-rate 100/1m", LimitCount.Requests, 100, 60)]
     [InlineData("src http-err-rate 0/1h", LimitCount.Errors, 0, 3600)]
     [InlineData("src bytes-out-rate 1000000000000/1s", LimitCount.BytesOut, 1_000_000_000_000, 1)]
-    public void Everything_that_HAProxy_counts_by_these_words_can_be_limited(string over, LimitCount count, long most, int seconds)
+    public void Haproxy_counter_names_are_accepted(string over, LimitCount count, long max, int seconds)
     {
         var limit = Read($"over = \"{over}\", then = reject", Http);
 
-        Assert.Equal((count, most, TimeSpan.FromSeconds(seconds)), (limit.Count, limit.Most, limit.Period));
+        Assert.Equal((count, max, TimeSpan.FromSeconds(seconds)), (limit.Count, limit.Max, limit.Period));
     }
 
     [Fact]
-    public void Condition_of_acls_says_what_a_limit_is_about() =>
+    public void Limit_condition_is_built_from_acls() =>
         Assert.IsType<HttpCondition.All>(Read("over = \"src http-req-rate 5/1m\", then = \"deny 503\", if = \"login and not inner\"", Http).When);
 
     [Theory]
@@ -50,31 +50,31 @@ public sealed class LimitReaderTests
     [InlineData("over = \"src conn-cur 1\", then = drop", "then", "must be one of: log; reject;")]
     [InlineData("over = \"src conn-cur 1\", then = log, if = outer", "if", "outer: must be the name of an acl")]
     [InlineData("over = \"src conn-cur 1\", then = log, size = 63", "size", "must be a whole number, 64-10000000")]
-    public void Rejects_what_no_limit_can_be(string limit, string key, string rule) => Rejects(limit, "", key, rule);
+    public void Rejects_invalid_limits(string limit, string key, string rule) => Rejects(limit, "", key, rule);
 
     [Theory]
     [InlineData("over = \"hdr(X-Key) http-req-rate 1/1s\", then = \"ban 1m\"", "then", "only addresses can be banned")]
     [InlineData("over = \"src conn-cur 1\", then = log, if = login", "if", "come before the first request")]
     [InlineData("over = \"src conn-cur 1\", then = \"deny 200\"", "then", "200: must be one of")]
-    public void Rejects_what_no_limit_of_mode_http_can_be(string limit, string key, string rule) => Rejects(limit, Http, key, rule);
+    public void Rejects_invalid_http_limits(string limit, string key, string rule) => Rejects(limit, Http, key, rule);
 
     [Fact]
     public void Frontend_has_32_limits_at_most()
     {
         var limits = string.Join(", ", Enumerable.Range(1, 33).Select(i => $"l{i} {{ over = \"src conn-cur {i}\", then = log }}"));
 
-        Assert.Equal("ha.frontends.www.limits", Reading.Bad(Frontend($"limits {{ {limits} }}")).Path);
+        Assert.Equal("ha.frontends.www.limits", TestConfig.ReadSingleError(Frontend($"limits {{ {limits} }}")).Path);
     }
 
     private static void Rejects(string limit, string more, string key, string rule)
     {
-        var error = Reading.Bad(Frontend($"{more}\nlimits {{ l {{ {limit} }} }}"));
+        var error = TestConfig.ReadSingleError(Frontend($"{more}\nlimits {{ l {{ {limit} }} }}"));
         Assert.Equal($"ha.frontends.www.limits.l.{key}", error.Path);
         Assert.Contains(rule, error.Rule);
     }
 
     private static LimitSettings Read(string limit, string more = "") =>
-        Assert.Single(Reading.Good(Frontend($"{more}\nlimits {{ l {{ {limit} }} }}")).Services.Frontends.Single().Limits);
+        Assert.Single(TestConfig.ReadValid(Frontend($"{more}\nlimits {{ l {{ {limit} }} }}")).Services.Frontends.Single().Limits);
 
-    private static string Frontend(string text) => $"{Reading.Node}{Reading.App}ha.frontends.www {{ bind = \"*:80\", backend = app\n{text} }}";
+    private static string Frontend(string text) => $"{TestConfig.Node}{TestConfig.App}ha.frontends.www {{ bind = \"*:80\", backend = app\n{text} }}";
 }

@@ -5,8 +5,8 @@ namespace HaActors.Host.Tests.Config;
 
 public sealed partial class ReferenceConfTests
 {
-    /// <summary>A configuration with one entry of each kind, so that every key is asked for.</summary>
-    private static readonly ConfigResult Everything = Reading.Text(Reading.Node + Reading.App + """
+    /// <summary>A configuration with one entry of each kind, so that every key is read.</summary>
+    private static readonly ConfigResult Everything = TestConfig.Text(TestConfig.Node + TestConfig.App + """
         ha.vips.web { id = 1, addresses = ["10.77.0.101/24"] }
         ha.track.uplink { type = interface, interface = eth1 }
         ha.frontends.www { bind = "*:80", backend = app }
@@ -38,9 +38,9 @@ public sealed partial class ReferenceConfTests
     }
 
     [Fact]
-    public void Defaults_alone_lack_only_what_is_called_required()
+    public void Empty_configuration_lacks_only_the_required_key()
     {
-        Assert.Equal("ha.node.interface", Reading.Bad("").Path);
+        Assert.Equal("ha.node.interface", TestConfig.ReadSingleError("").Path);
     }
 
     private static string LastKey(string path) => path[(path.LastIndexOf('.') + 1)..];

@@ -9,9 +9,9 @@ public sealed class RepeatedKeysTests
     [InlineData("ha.vips { " + Web + ", web { addresses = [\"10.77.0.102/24\"] } }", "ha.vips.web.addresses", 2, 2)]
     [InlineData("ha.backends { app { servers { s { address = \"10.0.0.1:80\" }\ns { address = \"10.0.0.2:80\" } } } }", "ha.backends.app.servers.s.address", 2, 3)]
     [InlineData("ha.vips { " + Web + " }\nha { \"vips\".web { id = 52 } }", "ha.vips.web.id", 2, 3)]
-    public void Rejects_a_value_that_one_file_gives_twice(string text, string path, int first, int again)
+    public void Rejects_a_key_set_twice_in_one_file(string text, string path, int first, int again)
     {
-        var error = Reading.Bad(Reading.Node + text);
+        var error = TestConfig.ReadSingleError(TestConfig.Node + text);
 
         Assert.Equal(path, error.Path);
         Assert.Contains($"node.conf:{first}; blocks of one name are one block", error.Rule);
@@ -25,16 +25,16 @@ public sealed class RepeatedKeysTests
     [InlineData("ha.vips { " + Web + " }\nha.vips.web { accept = false }")]
     [InlineData("ha.vips { " + Web + " }\nha.vips.web.id = 52")]
     [InlineData("ha { node { weight = 5 } }\nha { node { weight = 6 } }")]
-    public void Accepts_values_that_add_to_earlier_ones(string text) => Reading.Good(Reading.Node + text);
+    public void Accepts_values_that_add_to_earlier_ones(string text) => TestConfig.ReadValid(TestConfig.Node + text);
 
     [Fact]
-    public void Accepts_what_overrides_another_file()
+    public void Accepts_a_key_that_overrides_another_file()
     {
         using var files = new TempFiles();
-        files.Write("shared.conf", Reading.Node + "ha.vips { " + Web + " }");
+        files.Write("shared.conf", TestConfig.Node + "ha.vips { " + Web + " }");
         files.Write("again.conf", "include \"shared.conf\"");
 
-        var result = Reading.File(files.Write("node.conf", "include \"shared.conf\"\ninclude \"again.conf\"\nha.vips { web { id = 52 } }"));
+        var result = TestConfig.File(files.Write("node.conf", "include \"shared.conf\"\ninclude \"again.conf\"\nha.vips { web { id = 52 } }"));
 
         Assert.Empty(result.Errors);
         Assert.Equal(52, Assert.Single(result.Settings!.Services.Vips).Id);

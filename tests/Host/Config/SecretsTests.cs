@@ -3,12 +3,12 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>Whatever is secret in a configuration is in no table and in no error.</summary>
+/// <summary>Secrets from the configuration never appear in tables or errors.</summary>
 public sealed class SecretsTests
 {
     private const string Secret = "hunter2";
 
-    // Each is wrong, and each holds the secret.
+    // Each line is invalid and contains the secret.
     [Theory]
     [InlineData("ha.vip-defaults.password = hunter2")]
     [InlineData("ha.vip-defaults { protocol = vrrp2, password = hunter2hunter2 }")]
@@ -35,9 +35,9 @@ public sealed class SecretsTests
     [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, rules = [\"set-header X-Friend hunter2 if unknown\"] }")]
     [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, acls.friend = \"hdr-reg(X-Friend) (hunter2\" }")]
     [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, acls.friend = \"hrd(X-Friend) hunter2\" }")]
-    public void Error_does_not_show_it(string line)
+    public void Error_does_not_reveal_the_secret(string line)
     {
-        var errors = Reading.Text($"{Reading.Node}{Reading.App}ha.vips.web {{ id = 1, addresses = [\"10.77.0.101/24\"] }}\n{line}").Errors;
+        var errors = TestConfig.Text($"{TestConfig.Node}{TestConfig.App}ha.vips.web {{ id = 1, addresses = [\"10.77.0.101/24\"] }}\n{line}").Errors;
         Assert.NotEmpty(errors);
         Assert.DoesNotContain(errors, error => error.ToString().Contains(Secret, StringComparison.Ordinal));
     }
@@ -56,11 +56,11 @@ public sealed class SecretsTests
     [InlineData("ha.frontends.www { bind = \"*:80\", mode = http, acls.a = \"hdr(Authorization) 'Basic hunter2'\" }", "hdr(Authorization) (hidden)")]
     [InlineData("ha.backends.app.acls.a = [\"path /\", \"hdr-sub(Cookie) -i id=hunter2 other\"]", "hdr-sub(Cookie) -i (hidden)")]
     [InlineData("ha.backends.app.rules = [\"add-header X-Friend hunter2\"]", "add-header X-Friend (hidden)")]
-    public void Table_of_values_hides_it_and_nothing_else(string line, string shown)
+    public void Config_table_hides_only_the_secret(string line, string shown)
     {
-        var result = Reading.Text(Reading.Node + Reading.App + line);
+        var result = TestConfig.Text(TestConfig.Node + TestConfig.App + line);
         Assert.Empty(result.Errors);
-        var table = new Reloader(ConfigSource.File("node.conf"), result, () => Reading.Machine).Show(RowFormat.Json).Text;
+        var table = new Reloader(ConfigSource.File("node.conf"), result, () => TestConfig.Machine).Show(RowFormat.Json).Text;
         Assert.DoesNotContain(Secret, table);
         Assert.Contains($"\"{shown}\"", table);
         Assert.Equal(1, table.Split(Secrets.Hidden).Length - 1);
@@ -85,11 +85,11 @@ public sealed class SecretsTests
     [InlineData("rules[0]", "replace-path /api/(.*) /x", null)]
     [InlineData("response-rules[0]", "set-header X-Served-By blue", null)]
     public void Rule_shows_everything_but_possible_credentials(string key, string line, string? shown) =>
-        Assert.Equal(shown ?? line, Secrets.Shown($"ha.frontends.www.{key}", line));
+        Assert.Equal(shown ?? line, Secrets.Redact($"ha.frontends.www.{key}", line));
 
     [Theory]
     [InlineData("set-header X-Environment production", false)]
     [InlineData("set-header X-Shared-Key hunter2", true)]
     public void Only_a_known_secret_counts_for_the_warning_about_readable_files(string line, bool isSecret) =>
-        Assert.Equal(isSecret, line != Secrets.Shown("ha.frontends.www.rules[0]", line, onlyKnownSecrets: true));
+        Assert.Equal(isSecret, line != Secrets.Redact("ha.frontends.www.rules[0]", line, onlyKnownSecrets: true));
 }

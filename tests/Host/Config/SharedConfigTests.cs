@@ -4,7 +4,7 @@ namespace HaActors.Host.Tests.Config;
 
 public sealed class SharedConfigTests
 {
-    private const string Site = Reading.Node + Reading.App + """
+    private const string Site = TestConfig.Node + TestConfig.App + """
         ha.vips.web { id = 51, addresses = ["10.77.0.101/24"], protocol = carp, password = secret }
         ha.frontends.www { bind = ["*:80"], backend = app }
 
@@ -47,7 +47,7 @@ public sealed class SharedConfigTests
     [InlineData("ha")]
     [InlineData("ha.frontends.w*")]
     public void Local_key_that_is_not_a_path_is_rejected(string key) =>
-        Assert.Contains("must be the path of a key", Reading.Bad($"{Site}ha.node.local-keys = [\"{key}\"]").Rule);
+        Assert.Contains("must be the path of a key", TestConfig.ReadSingleError($"{Site}ha.node.local-keys = [\"{key}\"]").Rule);
 
-    private static ConfigFingerprint Of(string text) => Reading.Good(text).Services.Fingerprint!;
+    private static ConfigFingerprint Of(string text) => TestConfig.ReadValid(text).Services.Fingerprint!;
 }

@@ -4,16 +4,16 @@ namespace HaActors.Host.Tests.Config;
 
 public sealed class StatusPageReaderTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _ca = new();
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose() => _ca.Dispose();
 
     [Fact]
     public void Accepts_logins_and_a_certificate()
     {
-        var pages = Reading.Good($$"""
-            {{Reading.Node}}
-            ha.admin.http { bind = "127.0.0.1:9000", auth = ["admin:p@ss:word"], viewers = ["monitor:x"], certificate = "{{WithKey(_authority.Issue("status.example"))}}" }
+        var pages = TestConfig.ReadValid($$"""
+            {{TestConfig.Node}}
+            ha.admin.http { bind = "127.0.0.1:9000", auth = ["admin:p@ss:word"], viewers = ["monitor:x"], certificate = "{{WithKey(_ca.Issue("status.example"))}}" }
             """).Admin.Http!;
 
         Assert.Equal("admin:p@ss:word", Assert.Single(pages.Logins));
@@ -27,7 +27,7 @@ public sealed class StatusPageReaderTests : IDisposable
     [InlineData(":secret")]
     public void Rejects_a_login_without_user_or_password_and_does_not_show_it(string login)
     {
-        var error = Reading.Bad($"{Reading.Node}\nha.admin.http {{ bind = \"127.0.0.1:9000\", auth = [\"{login}\"] }}");
+        var error = TestConfig.ReadSingleError($"{TestConfig.Node}\nha.admin.http {{ bind = \"127.0.0.1:9000\", auth = [\"{login}\"] }}");
 
         Assert.Equal("ha.admin.http.auth[0]", error.Path);
         Assert.DoesNotContain(login.Trim(':'), error.ToString());
@@ -35,7 +35,7 @@ public sealed class StatusPageReaderTests : IDisposable
 
     private string WithKey(IssuedCertificate files)
     {
-        var both = Path.Combine(_authority.Folder, "both.pem");
+        var both = Path.Combine(_ca.Folder, "both.pem");
         File.WriteAllLines(both, [File.ReadAllText(files.Certificate), File.ReadAllText(files.Key)]);
         return both;
     }

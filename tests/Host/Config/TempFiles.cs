@@ -1,6 +1,6 @@
 namespace HaActors.Host.Tests.Config;
 
-/// <summary>Files in a directory of their own, gone with the test.</summary>
+/// <summary>Files in a temporary directory that is deleted on dispose.</summary>
 internal sealed class TempFiles : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("haactors-test-");

@@ -7,7 +7,7 @@ public sealed class TrackReaderTests
     private const string Vip = "ha.vips.web { id = 1, addresses = [\"10.77.0.101/24\"], track = [t] }\n";
 
     [Fact]
-    public void Accepts_a_script_with_everything()
+    public void Accepts_a_script_with_all_keys()
     {
         var track = Good("type = script, command = /bin/check, arguments = [a, b], interval = 500ms, timeout = 2s, kill-after = 3s, rise = 2, fall = 3, weight = -20, init-fail = true");
         Assert.Equal(new TrackSettings("t", track.Target, TimeSpan.FromMilliseconds(500), 2, 3, -20, false, true), track);
@@ -34,9 +34,9 @@ public sealed class TrackReaderTests
     [InlineData("type = interface, interface = eth1, rise = 2", "ha.track.t.rise", "must not be given for type interface")]
     [InlineData("type = file, file = /x, weight = 254", "ha.track.t.weight", "-253-253")]
     [InlineData("type = file, file = /x, wieght = 2", "ha.track.t.wieght", "did you mean weight")]
-    public void Mistake_in_a_track_is_told_by_its_key(string track, string path, string rule)
+    public void Invalid_track_is_reported_with_its_key(string track, string path, string rule)
     {
-        var error = Reading.Bad($"{Reading.Node}{Vip}ha.track.t {{ {track} }}");
+        var error = TestConfig.ReadSingleError($"{TestConfig.Node}{Vip}ha.track.t {{ {track} }}");
         Assert.Equal(path, error.Path);
         Assert.Contains(rule, error.ToString(), StringComparison.Ordinal);
     }
@@ -44,16 +44,16 @@ public sealed class TrackReaderTests
     [Theory]
     [InlineData("[u]", "must be the name of a track; did you mean t?")]
     [InlineData("[t, t]", "must name each track once")]
-    public void Vip_names_tracks_that_are_there_and_each_once(string tracks, string rule)
+    public void Vip_tracks_must_exist_and_be_unique(string tracks, string rule)
     {
-        var error = Reading.Bad($"{Reading.Node}{Vip}ha.vips.web.track = {tracks}\nha.track.t {{ type = file, file = /x }}");
+        var error = TestConfig.ReadSingleError($"{TestConfig.Node}{Vip}ha.vips.web.track = {tracks}\nha.track.t {{ type = file, file = /x }}");
         Assert.Equal("ha.vips.web.track", error.Path);
         Assert.Contains(rule, error.ToString(), StringComparison.Ordinal);
     }
 
     private static TrackSettings Good(string track)
     {
-        var settings = Reading.Good($"{Reading.Node}{Vip}ha.track.t {{ {track} }}").Services;
+        var settings = TestConfig.ReadValid($"{TestConfig.Node}{Vip}ha.track.t {{ {track} }}").Services;
         Assert.Equal("t", Assert.Single(settings.Vips[0].Track));
         return Assert.Single(settings.Tracks);
     }

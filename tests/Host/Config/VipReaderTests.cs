@@ -6,9 +6,9 @@ namespace HaActors.Host.Tests.Config;
 public sealed class VipReaderTests
 {
     [Fact]
-    public void Vip_takes_vip_defaults_and_overrides_them()
+    public void Vip_inherits_and_overrides_vip_defaults()
     {
-        var vips = Reading.Good(Reading.Node + """
+        var vips = TestConfig.ReadValid(TestConfig.Node + """
             ha.vip-defaults { preempt-delay = 3s, weight = 5 }
             ha.vips { a { id = 1, addresses = ["10.77.0.101/24"] }, b { id = 2, addresses = ["10.77.0.102/24"], weight = 6 } }
             """).Services.Vips;
@@ -16,9 +16,9 @@ public sealed class VipReaderTests
     }
 
     [Fact]
-    public void What_all_vips_need_stands_in_vip_defaults()
+    public void Placement_constraints_can_be_set_in_vip_defaults()
     {
-        var vips = Reading.Good(Reading.Node + Reading.App + """
+        var vips = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.vip-defaults { requires = [app], home = h2, apart = dns, together = gateway }
             ha.vips {
               a { id = 1, addresses = ["10.77.0.101/24"], together = "" }
@@ -30,9 +30,9 @@ public sealed class VipReaderTests
     }
 
     [Fact]
-    public void Programs_that_follow_a_vip_are_read()
+    public void Vip_notify_programs_are_read()
     {
-        var notify = Reading.Good(Reading.Node + """
+        var notify = TestConfig.ReadValid(TestConfig.Node + """
             ha.vip-defaults { notify = ["/all", "a b"], notify-stop = "/stop", notify-timeout = 3s }
             ha.vips.a { id = 1, addresses = ["10.77.0.101/24"], notify-master = "/master", notify-backup = "/backup", notify-fault = "/fault" }
             """).Services.Vips[0].Notify;
@@ -45,8 +45,8 @@ public sealed class VipReaderTests
     [Fact]
     public void Placement_is_read_with_its_ranges()
     {
-        Assert.Equal(new PlacementSettings(), Reading.Good(Reading.Node).Services.Placement);
-        var placement = Reading.Good(Reading.Node + """
+        Assert.Equal(new PlacementSettings(), TestConfig.ReadValid(TestConfig.Node).Services.Placement);
+        var placement = TestConfig.ReadValid(TestConfig.Node + """
             ha.placement { hold-down = 0s, max-moves = 1, move-interval = 1h, return-home = true, flap-threshold = 0, flap-half-life = 1d }
             """).Services.Placement;
         Assert.Equal(
@@ -69,21 +69,21 @@ public sealed class VipReaderTests
     [InlineData("flap-threshold", "101")]
     [InlineData("flap-half-life", "999ms")]
     public void Placement_out_of_range_is_refused(string key, string value) =>
-        Assert.Equal(($"ha.placement.{key}", value), Reading.Bad(Reading.Node + $"ha.placement.{key} = {value}") is var error ? (error.Path, error.Value) : default);
+        Assert.Equal(($"ha.placement.{key}", value), TestConfig.ReadSingleError(TestConfig.Node + $"ha.placement.{key} = {value}") is var error ? (error.Path, error.Value) : default);
 
     [Fact]
-    public void Vips_that_are_to_be_apart_say_so_with_one_word()
+    public void Apart_group_is_read()
     {
-        var vips = Reading.Good(Reading.Node + """
+        var vips = TestConfig.ReadValid(TestConfig.Node + """
             ha.vips { a { id = 1, addresses = ["10.77.0.101/24"], apart = dns }, b { id = 2, addresses = ["10.77.0.102/24"] } }
             """).Services.Vips;
         Assert.Equal(["dns", null], vips.Select(v => v.Apart));
     }
 
     [Fact]
-    public void Vips_that_are_to_be_together_need_what_one_of_them_needs()
+    public void Together_group_shares_the_constraints_of_its_members()
     {
-        var vips = Reading.Good(Reading.Node + Reading.App + """
+        var vips = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.track.up { type = interface, interface = eth1 }
             ha.vips {
               a { id = 1, addresses = ["10.77.0.101/24"], together = gateway, requires = [app], preempt = false }
@@ -96,16 +96,16 @@ public sealed class VipReaderTests
     }
 
     [Fact]
-    public void Word_of_vips_that_are_to_be_apart_has_no_blanks()
+    public void Apart_group_name_must_not_contain_spaces()
     {
-        var error = Reading.Bad(Reading.Node + """ha.vips.a { id = 1, addresses = ["10.77.0.101/24"], apart = "name servers" }""");
+        var error = TestConfig.ReadSingleError(TestConfig.Node + """ha.vips.a { id = 1, addresses = ["10.77.0.101/24"], apart = "name servers" }""");
         Assert.Equal(("ha.vips.a.apart", "name servers"), (error.Path, error.Value));
     }
 
     [Fact]
-    public void Carp_vip_takes_a_password_and_an_advbase_of_a_second()
+    public void Carp_vip_has_a_password_and_a_default_advbase_of_one_second()
     {
-        var vips = Reading.Good(Reading.Node + """
+        var vips = TestConfig.ReadValid(TestConfig.Node + """
             ha.vip-defaults { protocol = carp, password = "love" }
             ha.vips {
               a { id = 1, addresses = ["10.77.0.101/24"] }
@@ -120,10 +120,10 @@ public sealed class VipReaderTests
     }
 
     [Fact]
-    public void Vrrp2_vip_takes_a_second_and_needs_no_password()
+    public void Vrrp2_vip_defaults_to_one_second_and_needs_no_password()
     {
-        var vip = Assert.Single(Reading.Good(
-            Reading.Node + "ha.vips.a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = vrrp2 }").Services.Vips);
+        var vip = Assert.Single(TestConfig.ReadValid(
+            TestConfig.Node + "ha.vips.a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = vrrp2 }").Services.Vips);
         Assert.Equal((RedundancyProtocol.Vrrp2, TimeSpan.FromSeconds(1), null), (vip.Protocol, vip.AdvertInterval, vip.Password));
     }
 
@@ -131,18 +131,18 @@ public sealed class VipReaderTests
     [InlineData("vrrp3", "auto", 1000)]
     [InlineData("vrrp3", "50ms", 0)]
     [InlineData("vrrp2", "auto", 0)]
-    public void Only_an_interval_that_nobody_chose_is_longer_among_nodes_that_beat(string protocol, string interval, int calm) =>
-        Assert.Equal(calm, Reading.Good(
-            $"{Reading.Node}ha.vips.a {{ id = 1, addresses = [\"10.77.0.101/24\"], protocol = {protocol}, advert-interval = {interval} }}")
-            .Services.Vips.Single().CalmInterval.TotalMilliseconds);
+    public void Only_the_auto_vrrp3_interval_can_be_throttled(string protocol, string interval, int throttledMs) =>
+        Assert.Equal(throttledMs, TestConfig.ReadValid(
+            $"{TestConfig.Node}ha.vips.a {{ id = 1, addresses = [\"10.77.0.101/24\"], protocol = {protocol}, advert-interval = {interval} }}")
+            .Services.Vips.Single().ThrottledInterval.TotalMilliseconds);
 
     [Theory]
     [InlineData(32, 50)]
     [InlineData(33, 100)]
     [InlineData(250, 400)]
-    public void Many_vips_advert_less_often_each_unless_an_interval_was_chosen(int count, int milliseconds)
+    public void Auto_advert_interval_grows_with_the_number_of_vips(int count, int milliseconds)
     {
-        var vips = Reading.Good(Reading.Node + """ha.vips.chosen { id = 255, addresses = ["10.77.0.254/24"], advert-interval = 20ms }""" + "\n"
+        var vips = TestConfig.ReadValid(TestConfig.Node + """ha.vips.chosen { id = 255, addresses = ["10.77.0.254/24"], advert-interval = 20ms }""" + "\n"
             + string.Concat(Enumerable.Range(1, count).Select(i => $"ha.vips.v{i} {{ id = {i}, addresses = [\"192.0.2.{i}/32\"] }}\n"))).Services.Vips;
         Assert.Equal([20, milliseconds], vips.Select(vip => (int)vip.AdvertInterval.TotalMilliseconds).Distinct());
     }
@@ -154,15 +154,15 @@ public sealed class VipReaderTests
     [InlineData("vrrp2", "50ms", "1s-255s with protocol vrrp2")]
     [InlineData("vrrp2", "256s", "1s-255s with protocol vrrp2")]
     [InlineData("vrrp2", "1500ms", "multiple of 1s: vrrp2 adverts carry it in seconds")]
-    public void Rejects_intervals_that_the_protocol_cannot_say(string protocol, string interval, string rule)
+    public void Rejects_intervals_that_the_protocol_cannot_encode(string protocol, string interval, string rule)
     {
-        var error = Reading.Bad(
-            $"{Reading.Node}ha.vips.a {{ id = 1, addresses = [\"10.77.0.101/24\"], protocol = {protocol}, password = x, advert-interval = {interval} }}");
+        var error = TestConfig.ReadSingleError(
+            $"{TestConfig.Node}ha.vips.a {{ id = 1, addresses = [\"10.77.0.101/24\"], protocol = {protocol}, password = x, advert-interval = {interval} }}");
         Assert.Equal("ha.vips.a.advert-interval", error.Path);
         Assert.Contains(rule, error.Rule);
     }
 
     [Fact]
     public void Password_is_not_shown_in_an_error() =>
-        Assert.Equal("(hidden)", Reading.Bad(Reading.Node + "ha.vip-defaults.password = \"a much too long password\"").Value);
+        Assert.Equal("(hidden)", TestConfig.ReadSingleError(TestConfig.Node + "ha.vip-defaults.password = \"a much too long password\"").Value);
 }

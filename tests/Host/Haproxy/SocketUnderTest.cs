@@ -14,35 +14,35 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Host.Tests.Haproxy;
 
-/// <summary>A statistics socket before a node of made-up counters, which takes orders down.</summary>
+/// <summary>A stats socket in front of a fake node that has fixed counters and records commands.</summary>
 internal sealed class SocketUnderTest : IDisposable
 {
-    private const string Text = Reading.Node + """
+    private const string Text = TestConfig.Node + """
         ha.frontends { www { bind = "*:80", mode = http, backend = app }, raw { bind = "*:81", backend = app } }
         ha.backends.app { check { type = tcp }, servers { s1 { address = "10.77.0.12:8080" }, s2 { address = "web.example:8080", weight = 50 } } }
         """;
 
     private readonly ActorSystem _system = ActorSystem.Create("socket-test");
     private readonly TempFiles _files = new();
-    private readonly HaproxySocket _socket;
+    private readonly StatsSocketServer _socket;
 
     public SocketUnderTest(PbmLevel level = PbmLevel.Admin)
     {
         Path = System.IO.Path.Combine(_files.Folder, "ha.sock");
-        _socket = HaproxySocket.Start(Settings(Path) with { Level = level }, "h1", Tally);
-        var guardian = _system.ActorOf(Props.Create(() => new Guardian(Orders, Events)));
-        _socket.Console = new NodeConsole(guardian, TimeSpan.FromSeconds(20), Reading.Reloader());
+        _socket = StatsSocketServer.Start(Settings(Path) with { Level = level }, "h1", Tally);
+        var guardian = _system.ActorOf(Props.Create(() => new Guardian(Commands, Events)));
+        _socket.Console = new NodeConsole(guardian, TimeSpan.FromSeconds(20), TestConfig.Reloader());
     }
 
     public string Path { get; }
 
-    public Tally Tally { get; } = new();
+    public EventTally Tally { get; } = new();
 
-    /// <summary>What the node was told to do, in order.</summary>
-    public ConcurrentQueue<INodeQuery> Orders { get; } = new();
+    /// <summary>The commands that the node received, in order.</summary>
+    public ConcurrentQueue<INodeQuery> Commands { get; } = new();
 
-    /// <summary>Who is said to have given them.</summary>
-    public BlockingCollection<EventMessages.Ordered> Events { get; } = [];
+    /// <summary>The events that record the origin of each command.</summary>
+    public BlockingCollection<EventMessages.CommandExecuted> Events { get; } = [];
 
     public static HaproxySocketSettings Settings(string path) =>
         new(new UnixDomainSocketEndPoint(path), UnixFileMode.UserRead | UnixFileMode.UserWrite, "", PbmLevel.Admin);
@@ -54,8 +54,8 @@ internal sealed class SocketUnderTest : IDisposable
         return new NetworkStream(client, ownsSocket: true) { ReadTimeout = 20_000 };
     }
 
-    /// <summary>Everything that is said until the socket is closed.</summary>
-    public string Ask(string lines)
+    /// <summary>Sends the lines and returns all output until the socket closes.</summary>
+    public string Send(string lines)
     {
         using var stream = Connect();
         stream.Write(Encoding.UTF8.GetBytes(lines + "\n"));
@@ -71,9 +71,9 @@ internal sealed class SocketUnderTest : IDisposable
 
     private sealed class Guardian : ReceiveActor
     {
-        public Guardian(ConcurrentQueue<INodeQuery> orders, BlockingCollection<EventMessages.Ordered> events)
+        public Guardian(ConcurrentQueue<INodeQuery> commands, BlockingCollection<EventMessages.CommandExecuted> events)
         {
-            var settings = Reading.Good(Text).Services;
+            var settings = TestConfig.ReadValid(Text).Services;
             var counters = new DataPlaneCounters(
                 [new FrontendCounters("www", 2, 9, 0, 100, 200) { IsOpen = true, Requests = 12 }, new FrontendCounters("raw", 0, 0, 0, 0, 0)],
                 [new BackendCounters("app", 0) { Servers = [new ServerCounters("app", "s1", 2, 8, 1, 90, 190)] }]);
@@ -93,16 +93,16 @@ internal sealed class SocketUnderTest : IDisposable
                 : [])));
             Receive<AdminMessages.GetStickTables>(_ => Sender.Tell(new AdminMessages.StickTables([new AdminMessages.StickTableRow("app", "ip", "src", 1000, 1, 1800)])));
             Receive<AdminMessages.GetStickEntries>(_ => Sender.Tell(new AdminMessages.StickEntries([new AdminMessages.StickRow("app", "192.0.2.1", "s2", 12.5)], null)));
-            Receive<EventMessages.Ordered>(events.Add);
-            // Counters never tell of it.
+            Receive<EventMessages.CommandExecuted>(events.Add);
+            // The counters never reflect these state changes.
             var frontends = new Dictionary<string, AdminState> { ["www"] = AdminState.Ready, ["raw"] = AdminState.Drain };
-            Receive<AdminMessages.GetFrontendOrder>(asked => Sender.Tell(new AdminMessages.FrontendOrder(frontends[asked.Frontend])));
-            Receive<INodeQuery>(order =>
+            Receive<AdminMessages.GetFrontendAdminState>(asked => Sender.Tell(new AdminMessages.FrontendAdminState(frontends[asked.Frontend])));
+            Receive<INodeQuery>(command =>
             {
-                orders.Enqueue(order);
-                if (order is AdminMessages.SetFrontend set)
+                commands.Enqueue(command);
+                if (command is AdminMessages.SetFrontend set)
                     frontends[set.Frontend] = set.State;
-                Sender.Tell(new AdminMessages.ChangeResult(order is not AdminMessages.KillSessions { Which.Id: 1 }, "said"));
+                Sender.Tell(new AdminMessages.ChangeResult(command is not AdminMessages.KillSessions { Which.Id: 1 }, "said"));
             });
         }
     }

@@ -19,12 +19,12 @@ namespace HaActors.Host.Tests.Http;
 
 public sealed class StatusPagesTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Generous = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly StatusPageSettings AnyPort = new(new IPEndPoint(IPAddress.Loopback, 0), [], null);
 
     private readonly ActorSystem _system = ActorSystem.Create("pages-test");
-    private readonly HttpClient _client = new() { Timeout = Generous };
+    private readonly HttpClient _client = new() { Timeout = TestTimeout };
     private StatusPages _pages = null!;
 
     public Task InitializeAsync()
@@ -38,7 +38,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     {
         _client.Dispose();
         await _pages.DisposeAsync();
-        await _system.Terminate().WaitAsync(Generous);
+        await _system.Terminate().WaitAsync(TestTimeout);
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("/limit.json", "limit", "crowd")]
     [InlineData("/counters.json", "reason", "BadChecksum")]
     [InlineData("/health.json", "check", "L7OK")]
-    public async Task Json_is_what_pbm_shows(string path, string key, string value)
+    public async Task Json_endpoints_return_the_same_rows_as_pbm(string path, string key, string value)
     {
         _pages.Console = Console();
         var rows = await _client.GetFromJsonAsync<JsonElement[]>(path);
@@ -58,16 +58,16 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Metrics_are_in_the_format_that_Prometheus_asks_for()
+    public async Task Metrics_use_the_Prometheus_text_format()
     {
         _pages.Console = Console();
-        using var answer = await _client.GetAsync("/metrics");
-        Assert.Equal("text/plain; version=0.0.4; charset=utf-8", answer.Content.Headers.ContentType!.ToString());
-        Assert.Contains("\nhaactors_node_up{node=\"<b>\"} 1\n", await answer.Content.ReadAsStringAsync());
+        using var response = await _client.GetAsync("/metrics");
+        Assert.Equal("text/plain; version=0.0.4; charset=utf-8", response.Content.Headers.ContentType!.ToString());
+        Assert.Contains("\nhaactors_node_up{node=\"<b>\"} 1\n", await response.Content.ReadAsStringAsync());
     }
 
     [Fact]
-    public async Task Page_shows_every_table_and_encodes_what_is_in_it()
+    public async Task Page_shows_every_table_with_html_encoded_values()
     {
         _pages.Console = Console();
         var page = await _client.GetStringAsync("/tables");
@@ -79,23 +79,23 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("/tables")]
     [InlineData("/vip.json")]
     [InlineData("/metrics")]
-    public async Task Node_that_is_not_in_service_yet_says_so(string path)
+    public async Task Node_that_is_not_in_service_yet_responds_with_503(string path)
     {
-        using var answer = await _client.GetAsync(path);
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
-        Assert.Contains("not in service yet", await answer.Content.ReadAsStringAsync());
+        using var response = await _client.GetAsync(path);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+        Assert.Contains("not in service yet", await response.Content.ReadAsStringAsync());
         Assert.Equal("alive\n", await _client.GetStringAsync("/alive"));
     }
 
     [Fact]
-    public async Task Program_that_asks_for_no_html_gets_the_tables_first()
+    public async Task Root_serves_the_tables_to_clients_that_do_not_accept_html()
     {
         _pages.Console = Console();
         Assert.Equal(await _client.GetStringAsync("/tables"), await _client.GetStringAsync("/"));
     }
 
     [Fact]
-    public async Task Live_page_is_there_before_the_node_is_in_service_and_its_status_tells()
+    public async Task Live_page_is_served_with_503_until_the_node_is_in_service()
     {
         _client.DefaultRequestHeaders.Add("Accept", "text/html,application/xml;q=0.9");
         using var early = await _client.GetAsync("/");
@@ -129,7 +129,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("admin", HttpStatusCode.Unauthorized)]
     [InlineData("admin:p@ss:word", HttpStatusCode.OK)]
     [InlineData("guest:guest", HttpStatusCode.OK)]
-    public async Task Pages_with_logins_are_for_those_who_have_one(string? login, HttpStatusCode expected)
+    public async Task Pages_with_logins_require_valid_credentials(string? login, HttpStatusCode expected)
     {
         await using var pages = new StatusPages(AnyPort with { Logins = ["admin:p@ss:word", "guest:guest"] }, "h1");
         pages.Console = Console();
@@ -137,17 +137,17 @@ public sealed class StatusPagesTests : IAsyncLifetime
         if (login is not null)
             request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
 
-        using var answer = await _client.SendAsync(request);
+        using var response = await _client.SendAsync(request);
 
-        Assert.Equal(expected, answer.StatusCode);
-        Assert.Equal(expected == HttpStatusCode.Unauthorized, answer.Headers.WwwAuthenticate.Count > 0);
+        Assert.Equal(expected, response.StatusCode);
+        Assert.Equal(expected == HttpStatusCode.Unauthorized, response.Headers.WwwAuthenticate.Count > 0);
         Assert.Equal("alive\n", await _client.GetStringAsync(new Uri(pages.Address!, "/alive")));
     }
 
     [Fact]
     public async Task Wrong_logins_are_counted_and_make_the_next_ones_slow()
     {
-        var tally = new Tally();
+        var tally = new EventTally();
         await using var pages = new StatusPages(AnyPort with { Logins = ["admin:right"] }, "h1", tally);
         pages.Console = Console();
         var start = Stopwatch.GetTimestamp();
@@ -155,7 +155,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
         var guesses = await Task.WhenAll(new[] { "admin:a", "admin:b", "admin:c", "admin:right" }.Select(login => LogInAsync(pages, login)));
 
         Assert.Single(guesses, HttpStatusCode.OK);
-        Assert.True(Stopwatch.GetElapsedTime(start) >= 4 * LoginPace.Pause);
+        Assert.True(Stopwatch.GetElapsedTime(start) >= 4 * LoginThrottle.AttemptInterval);
         Assert.Equal(("pages", "refused", "wrong login", 4), Assert.Single(tally.Read()));
         Assert.Equal("alive\n", await _client.GetStringAsync(new Uri(pages.Address!, "/alive")));
     }
@@ -178,8 +178,8 @@ public sealed class StatusPagesTests : IAsyncLifetime
             using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(pages.Address!, path));
             request.Headers.Host = host;
             request.Headers.Add("Accept-Language", "en");
-            using var answer = await _client.SendAsync(request);
-            Assert.Equal(status, answer.StatusCode);
+            using var response = await _client.SendAsync(request);
+            Assert.Equal(status, response.StatusCode);
         }
     }
 
@@ -211,7 +211,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Silent_connections_keep_nobody_out()
+    public async Task Idle_connections_do_not_block_other_clients()
     {
         _pages.Console = Console();
         var silent = new List<TcpClient>();
@@ -221,7 +221,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
             await silent[i].ConnectAsync(IPAddress.Loopback, _pages.Address!.Port);
         }
 
-        using (var monitor = new HttpClient { Timeout = Generous, BaseAddress = _pages.Address })
+        using (var monitor = new HttpClient { Timeout = TestTimeout, BaseAddress = _pages.Address })
         {
             Assert.Equal("alive\n", await monitor.GetStringAsync("/alive"));
             Assert.Contains("haactors_node_up", await monitor.GetStringAsync("/metrics"));
@@ -231,11 +231,11 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Renewed_certificate_counts_at_once()
+    public async Task Renewed_certificate_is_used_immediately()
     {
-        using var authority = new TestAuthority();
-        var (first, second) = (authority.Issue("first"), authority.Issue("second"));
-        var (chain, key) = (Path.Combine(authority.Folder, "site.pem"), Path.Combine(authority.Folder, "site.pem.key"));
+        using var ca = new TestCa();
+        var (first, second) = (ca.Issue("first"), ca.Issue("second"));
+        var (chain, key) = (Path.Combine(ca.Folder, "site.pem"), Path.Combine(ca.Folder, "site.pem.key"));
         Use(first);
         await using var pages = new StatusPages(AnyPort with { Certificate = new TlsCertificate(chain, key, [], "") }, "h1");
 
@@ -257,8 +257,8 @@ public sealed class StatusPagesTests : IAsyncLifetime
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(pages.Address!, "/vip.json"));
         request.Headers.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
-        using var answer = await _client.SendAsync(request);
-        return answer.StatusCode;
+        using var response = await _client.SendAsync(request);
+        return response.StatusCode;
     }
 
     private static async Task<string> SubjectAsync(Uri address)
@@ -272,12 +272,12 @@ public sealed class StatusPagesTests : IAsyncLifetime
                 return true;
             },
         };
-        using var client = new HttpClient(handler) { Timeout = Generous };
+        using var client = new HttpClient(handler) { Timeout = TestTimeout };
         Assert.Equal("alive\n", await client.GetStringAsync(new Uri(address, "/alive")));
         return subject;
     }
 
-    private NodeConsole Console() => new(_system.ActorOf(Props.Create(() => new Guardian())), Generous, Reading.Reloader());
+    private NodeConsole Console() => new(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
 
     private sealed class Guardian : ReceiveActor
     {

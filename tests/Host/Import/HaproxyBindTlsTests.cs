@@ -6,9 +6,9 @@ namespace HaActors.Host.Tests.Import;
 
 public sealed class HaproxyBindTlsTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _ca = new();
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose() => _ca.Dispose();
 
     [Fact]
     public void Options_of_global_and_bind_are_imported()
@@ -20,27 +20,27 @@ public sealed class HaproxyBindTlsTests : IDisposable
                 ssl-default-bind-options prefer-client-ciphers no-tls-tickets
             """);
 
-        var frontend = Assert.Single(import.Good().Frontends);
+        var frontend = Assert.Single(import.AssertValid().Frontends);
         var tls = frontend.Tls!;
         Assert.Equal(new TlsAlgorithms("ECDHE-RSA-AES256-GCM-SHA384:!aNULL", "TLS_AES_256_GCM_SHA384", "X25519:P-256"), tls.Algorithms);
         Assert.Equal((true, true, false), (tls.StrictSni, tls.PrefersClientCiphers, tls.UsesTickets));
-        Assert.Equal(new ClientAuthSettings(_authority.CaFile, true, _authority.Revoke()), tls.DefaultClientAuth);
+        Assert.Equal(new ClientAuthSettings(_ca.CaFile, true, _ca.Revoke()), tls.DefaultClientAuth);
         Assert.Equal(IPAddress.Any, Assert.Single(frontend.Binds).Address);
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
     }
 
     [Fact]
     public void List_without_a_supported_cipher_is_reported()
     {
         var import = Import($"crt {Bundle("a.test")} ciphers NO-SUCH-CIPHER:!aNULL");
-        Assert.Equal(TlsAlgorithms.Modern, Assert.Single(import.Good().Frontends).Tls!.Algorithms);
-        Assert.Contains("NO-SUCH-CIPHER not imported", Assert.Single(import.Remarks));
+        Assert.Equal(TlsAlgorithms.Modern, Assert.Single(import.AssertValid().Frontends).Tls!.Algorithms);
+        Assert.Contains("NO-SUCH-CIPHER not imported", Assert.Single(import.Warnings));
     }
 
     [Fact]
     public void Binds_with_different_options_become_separate_frontends()
     {
-        var frontends = Import($"crt {Bundle("a.test")}\n    bind *:8443 ssl crt {Bundle("a.test")} strict-sni").Good().Frontends;
+        var frontends = Import($"crt {Bundle("a.test")}\n    bind *:8443 ssl crt {Bundle("a.test")} strict-sni").AssertValid().Frontends;
         Assert.Equal([(443, false), (8443, true)], frontends.Select(frontend => (frontend.Binds[0].Port, frontend.Tls!.StrictSni)).Order());
     }
 
@@ -55,41 +55,41 @@ public sealed class HaproxyBindTlsTests : IDisposable
         static string Verify(ClientAuthSettings auth) => auth.CaFile is null ? "none" : auth.IsRequired ? "required" : "optional";
 
         var import = Import($"crt-list {CertificateList(list)} {options}");
-        var tls = Assert.Single(import.Good().Frontends).Tls!;
+        var tls = Assert.Single(import.AssertValid().Frontends).Tls!;
         var entries = tls.ClientAuthByName.Select(entry => $"{string.Join(' ', entry.Names)} {Verify(entry.Auth)}");
         Assert.Equal(expected, string.Join("; ", entries.Prepend(Verify(tls.DefaultClientAuth))));
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
     }
 
     [Fact]
     public void Client_authentication_for_unknown_names_closes_the_frontend()
     {
         var import = Import($"crt-list {CertificateList("A\nB [ca-file ca.pem verify required] *.test !a.test")}");
-        Assert.True(IPAddress.IsLoopback(Assert.Single(Assert.Single(import.Good().Frontends).Binds).Address));
-        Assert.Contains("client authentication is not imported", Assert.Single(import.Remarks));
+        Assert.True(IPAddress.IsLoopback(Assert.Single(Assert.Single(import.AssertValid().Frontends).Binds).Address));
+        Assert.Contains("client authentication is not imported", Assert.Single(import.Warnings));
     }
 
     [Fact]
     public void Options_of_servers_are_imported()
     {
-        var import = Importing.Of(haproxy: $"""
+        var import = ImportRun.Of(haproxy: $"""
             global
                 ssl-default-server-ciphersuites TLS_AES_256_GCM_SHA384
             backend app
-                server s1 10.0.10.4:443 ssl sni str(a.test) ca-file {_authority.CaFile} crl-file {_authority.Revoke()} ciphers HIGH
+                server s1 10.0.10.4:443 ssl sni str(a.test) ca-file {_ca.CaFile} crl-file {_ca.Revoke()} ciphers HIGH
             """);
 
-        var tls = Assert.Single(import.Good().Backends).Tls!;
-        Assert.Equal((new TlsAlgorithms("HIGH", "TLS_AES_256_GCM_SHA384"), _authority.Revoke()), (tls.Algorithms, tls.CrlFile));
-        Assert.Empty(import.Remarks);
+        var tls = Assert.Single(import.AssertValid().Backends).Tls!;
+        Assert.Equal((new TlsAlgorithms("HIGH", "TLS_AES_256_GCM_SHA384"), _ca.Revoke()), (tls.Algorithms, tls.CrlFile));
+        Assert.Empty(import.Warnings);
     }
 
-    private Importing Import(string bind, string global = "")
+    private ImportRun Import(string bind, string global = "")
     {
-        _authority.Revoke();
-        return Importing.Of(haproxy: $"""
+        _ca.Revoke();
+        return ImportRun.Of(haproxy: $"""
             global
-                ca-base {_authority.Folder}
+                ca-base {_ca.Folder}
             {global}
             listen in
                 mode http
@@ -100,14 +100,14 @@ public sealed class HaproxyBindTlsTests : IDisposable
 
     private string CertificateList(string text)
     {
-        var file = Path.Combine(_authority.Folder, "sites.list");
+        var file = Path.Combine(_ca.Folder, "sites.list");
         File.WriteAllLines(file, text.Split('\n').Select(line => Bundle($"{char.ToLowerInvariant(line[0])}.test") + line[1..]));
         return file;
     }
 
     private string Bundle(string name)
     {
-        var issued = _authority.Issue(name);
+        var issued = _ca.Issue(name);
         File.AppendAllText(issued.Certificate, "\n" + File.ReadAllText(issued.Key));
         return issued.Certificate;
     }

@@ -38,10 +38,10 @@ public sealed class HaproxyImportTests
         """;
 
     [Fact]
-    public void Mail_relay_is_carried_over()
+    public void Mail_relay_is_imported()
     {
-        var import = Importing.Of(haproxy: Mail);
-        var settings = import.Good();
+        var import = ImportRun.Of(haproxy: Mail);
+        var settings = import.AssertValid();
 
         var frontend = Assert.Single(settings.Frontends);
         Assert.Equal(("smtp-in", "mail", 3000), (frontend.Name, frontend.Backend, frontend.MaxConnections));
@@ -57,16 +57,16 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Mail_relay_leaves_nothing_to_remark() => Assert.Empty(Importing.Of(haproxy: Mail).Remarks);
+    public void Mail_relay_is_imported_without_warnings() => Assert.Empty(ImportRun.Of(haproxy: Mail).Warnings);
 
     [Fact]
-    public void Logins_without_stats_admin_may_only_look() =>
-        Assert.Contains("viewers = [\"admin:secret\"]", Importing.Of(haproxy: Mail.Replace("stats admin if TRUE", "", StringComparison.Ordinal)).Text);
+    public void Logins_without_stats_admin_become_viewers() =>
+        Assert.Contains("viewers = [\"admin:secret\"]", ImportRun.Of(haproxy: Mail.Replace("stats admin if TRUE", "", StringComparison.Ordinal)).Text);
 
     [Fact]
-    public void Sections_that_are_disabled_are_carried_over_as_such()
+    public void Disabled_sections_are_imported_as_disabled()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             defaults
                 disabled
             listen stats
@@ -85,22 +85,22 @@ public sealed class HaproxyImportTests
             backend spare
                 server s1 10.0.10.5:80
             """);
-        var settings = import.Good();
+        var settings = import.AssertValid();
 
         Assert.Equal("www", Assert.Single(settings.Frontends).Name);
         Assert.Matches(@"(?s)old \{.*disabled = true.*backends \{", import.Text);
         Assert.Equal([("app", false), ("spare", true)], settings.Backends.Select(backend => (backend.Name, backend.Servers[0].Disabled)));
         Assert.Null(import.Settings!.Admin.Http);
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
     }
 
     [Theory]
     [InlineData("http-request deny deny_status 429 if { sc_http_err_rate(0) gt 10 }", "http-err-rate { over = \"src/32/128 http-err-rate 10/30s\", then = \"deny 429\" }")]
     [InlineData("http-request tarpit if many", "http-req-rate { over = \"src/32/128 http-req-rate 99/10s\", then = \"tarpit 20s\" }")]
     [InlineData("http-request reject if { sc0_bytes_out_rate gt 5000000 }", "bytes-out-rate { over = \"src/32/128 bytes-out-rate 5000000/1m\", then = reject }")]
-    public void Rates_that_rules_cannot_ask_for_become_limits(string line, string limit)
+    public void Rate_conditions_that_rules_cannot_express_become_limits(string line, string limit)
     {
-        var import = Importing.Of(haproxy: $"""
+        var import = ImportRun.Of(haproxy: $"""
             defaults
                 mode http
                 timeout client 30s
@@ -116,16 +116,16 @@ public sealed class HaproxyImportTests
             backend app
                 server s1 10.0.10.4:80
             """);
-        import.Good();
+        import.AssertValid();
 
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
         Assert.Contains(limit, import.Text);
     }
 
     [Fact]
     public void Rules_keep_their_order_and_acls_their_meaning()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             defaults
                 mode http
                 option forwardfor
@@ -145,9 +145,9 @@ public sealed class HaproxyImportTests
             backend rest
                 server s1 10.0.10.5:80
             """);
-        import.Good();
+        import.AssertValid();
 
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
         Assert.Contains("response-rules = [\"add-header X-Served-By proxy\"]", import.Text);
         Assert.Contains("app = [\"path-beg -i /app/\", \"hdr(host) -i app.example.com\"]", import.Text);
         Assert.Contains("few = \"nbsrv(app) lt 2\"", import.Text);
@@ -158,9 +158,9 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Servers_keep_the_pace_and_the_place_of_their_checks()
+    public void Servers_keep_their_check_intervals_and_targets()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             backend app
                 mode http
                 option httpchk GET /health
@@ -170,11 +170,11 @@ public sealed class HaproxyImportTests
                 server s3 10.0.10.6:80 check port 8080 addr 10.0.10.7
             """);
 
-        var backend = Assert.Single(import.Good().Backends);
-        Assert.Empty(import.Remarks);
+        var backend = Assert.Single(import.AssertValid().Backends);
+        Assert.Empty(import.Warnings);
         var checks = backend.Servers.Select(server => backend.CheckOf(server)!).ToArray();
         Assert.Equal([10, 60, 10], checks.Select(check => (int)check.Inter.TotalSeconds));
-        Assert.Equal([10, 60, 10], checks.Select(check => (int)check.Limit.TotalSeconds));
+        Assert.Equal([10, 60, 10], checks.Select(check => (int)check.EffectiveTimeout.TotalSeconds));
         Assert.All(checks, check => Assert.Equal(5, check.Fall));
         Assert.Equal(["10.0.10.4:80", "10.0.10.5:80", "10.0.10.7:8080"], backend.Servers.Zip(checks, (server, check) => $"{check.TargetOf(server).Host}:{check.TargetOf(server).Port}"));
         Assert.Equal(ProxyHeader.Version1, checks[0].TargetOf(backend.Servers[0]).SendProxy);
@@ -183,7 +183,7 @@ public sealed class HaproxyImportTests
     [Fact]
     public void Frontend_with_plain_and_tls_binds_becomes_two_and_ssl_fc_is_known_in_each()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             frontend www
                 mode http
                 bind *:80
@@ -204,15 +204,15 @@ public sealed class HaproxyImportTests
         Assert.Contains("rules = [\"set-header X-Forwarded-Proto https\"]", tls);
         Assert.Contains("certificates = [\"/nowhere/site.pem\"], alpn = [\"h2\", \"http/1.1\"]", tls);
         Assert.Contains("type = http, method = GET, uri = \"/health\", expect-status = \"200\"", import.Text);
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
         // The certificate is the only thing that is missing here.
         Assert.All(import.Errors, error => Assert.Contains("/nowhere/site.pem", error.ToString()));
     }
 
     [Fact]
-    public void Monitor_is_carried_over_and_a_frontend_without_backend_answers_503()
+    public void Monitor_frontend_without_a_backend_is_imported()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             defaults
                 mode http
             frontend service
@@ -222,17 +222,17 @@ public sealed class HaproxyImportTests
             backend app
                 server s1 10.0.10.4:80 check
             """);
-        Assert.Equal("", Assert.Single(import.Good().Frontends).Backend);
+        Assert.Equal("", Assert.Single(import.AssertValid().Frontends).Backend);
 
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
         Assert.Contains("monitor-uri = \"/alive\"", import.Text);
         Assert.Contains("monitor-fail = \"nbsrv-app-lt-1\"", import.Text);
     }
 
     [Fact]
-    public void Names_of_tls_clients_choose_the_backend_in_mode_tcp()
+    public void Sni_routing_in_mode_tcp_becomes_server_names()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             frontend tls
                 bind *:443
                 tcp-request inspect-delay 3s
@@ -244,26 +244,26 @@ public sealed class HaproxyImportTests
             backend rest
                 server s1 10.0.10.5:443
             """);
-        import.Good();
+        import.AssertValid();
 
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
         Assert.Contains("server-names = [\"shop.example.com shop\"]", import.Text);
         Assert.Contains("send-proxy = v2", import.Text);
     }
 
     [Fact]
-    public void First_log_decides_with_its_facility()
+    public void First_log_line_sets_the_destination_and_facility()
     {
-        var import = Importing.Of(haproxy: "global\n log /dev/log local0\n log /dev/log local1 notice\nbackend app\n server s1 10.0.10.4:80\n");
-        import.Good();
+        var import = ImportRun.Of(haproxy: "global\n log /dev/log local0\n log /dev/log local1 notice\nbackend app\n server s1 10.0.10.4:80\n");
+        import.AssertValid();
 
         Assert.Contains("sessions { to = \"syslog:/dev/log\", facility = local0 }", import.Text);
     }
 
     [Fact]
-    public void Acls_on_the_names_of_tls_clients_choose_the_backend_too()
+    public void Sni_acls_become_use_backend_rules()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             frontend tls
                 bind *:443
                 acl shop req_ssl_sni -i shop.example.com
@@ -278,17 +278,17 @@ public sealed class HaproxyImportTests
             backend rest
                 server s1 10.0.10.5:443
             """);
-        import.Good();
+        import.AssertValid();
 
         Assert.Contains("use-backend shop if shop or sni-cart-example-com", import.Text);
         Assert.Contains("use-backend shop if shop and office", import.Text);
-        Assert.Equal(["haproxy.cfg:8"], import.Remarks.Select(remark => string.Join(':', remark.Split(':')[..2])));
+        Assert.Equal(["haproxy.cfg:8"], import.Warnings.Select(warning => string.Join(':', warning.Split(':')[..2])));
     }
 
     [Fact]
-    public void Format_of_the_log_is_carried_over_without_what_is_unknown()
+    public void Log_format_is_imported_without_unknown_variables()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             defaults
                 mode http
                 option httplog
@@ -302,23 +302,23 @@ public sealed class HaproxyImportTests
                 server s1 10.0.10.4:80
             """);
 
-        Assert.Equal(["%ci [%tr] - - %{+Q}r", ""], import.Good().Frontends.Select(frontend => frontend.LogFormat));
-        Assert.Contains(import.Remarks, remark => remark.EndsWith("log-format: %[ssl_fc_sni] %sslv: not known here; the line has a dash there", StringComparison.Ordinal));
+        Assert.Equal(["%ci [%tr] - - %{+Q}r", ""], import.AssertValid().Frontends.Select(frontend => frontend.LogFormat));
+        Assert.Contains(import.Warnings, warning => warning.EndsWith("log-format: %[ssl_fc_sni] %sslv: not known here; the line has a dash there", StringComparison.Ordinal));
     }
 
     [Fact]
-    public void Template_becomes_as_many_servers_with_an_address_each()
+    public void Server_template_expands_to_one_server_per_address()
     {
-        var import = Importing.Of(haproxy: "global\n tune.bufsize 65536\nlisten www\n bind *:80\n server-template web 1-3 tasks.web:8080 check\n server extra 10.0.10.4:80\n");
+        var import = ImportRun.Of(haproxy: "global\n tune.bufsize 65536\nlisten www\n bind *:80\n server-template web 1-3 tasks.web:8080 check\n server extra 10.0.10.4:80\n");
 
-        Assert.Equal(["web1 tasks.web/1/3", "web2 tasks.web/2/3", "web3 tasks.web/3/3", "extra 10.0.10.4"], import.Good().Backends.Single().Servers.Select(server => $"{server.Name} {server.Lookup}"));
-        Assert.DoesNotContain(import.Remarks, remark => remark.Contains("template", StringComparison.Ordinal) || remark.Contains("bufsize", StringComparison.Ordinal));
+        Assert.Equal(["web1 tasks.web/1/3", "web2 tasks.web/2/3", "web3 tasks.web/3/3", "extra 10.0.10.4"], import.AssertValid().Backends.Single().Servers.Select(server => $"{server.Name} {server.Lookup}"));
+        Assert.DoesNotContain(import.Warnings, warning => warning.Contains("template", StringComparison.Ordinal) || warning.Contains("bufsize", StringComparison.Ordinal));
     }
 
     [Fact]
-    public void Headers_that_are_captured_are_quoted_by_the_log()
+    public void Header_captures_are_imported()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             listen www
                 mode http
                 bind *:80
@@ -327,17 +327,17 @@ public sealed class HaproxyImportTests
                 capture response header Location len 20
                 server s1 10.0.10.4:80
             """);
-        var http = Assert.Single(import.Good().Frontends).Http!;
+        var http = Assert.Single(import.AssertValid().Frontends).Http!;
 
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
         Assert.Equal([("Host", 64), ("User-Agent", 128)], http.RequestCaptures.Select(capture => (capture.Name, capture.Length)));
-        Assert.Equal([("Location", 20)], http.AnswerCaptures.Select(capture => (capture.Name, capture.Length)));
+        Assert.Equal([("Location", 20)], http.ResponseCaptures.Select(capture => (capture.Name, capture.Length)));
     }
 
     [Fact]
-    public void Stick_table_and_hashing_are_carried_over()
+    public void Stick_table_and_hashing_are_imported()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             listen imap
                 bind *:143
                 balance source
@@ -346,20 +346,20 @@ public sealed class HaproxyImportTests
                 stick on src
                 server s1 10.0.10.4:143
             """);
-        import.Good();
+        import.AssertValid();
 
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
         Assert.Contains("stick = \"on src\"", import.Text);
         Assert.Contains("stick-table { type = ip, size = 204800, expire = 30m }", import.Text);
     }
 
     [Fact]
-    public void Servers_that_drain_themselves_by_404_still_do()
+    public void Disable_on_404_is_imported()
     {
-        var import = Importing.Of(haproxy: "backend b\n    option httpchk GET /alive\n    http-check disable-on-404\n    server s1 10.0.10.4:80 check\n");
+        var import = ImportRun.Of(haproxy: "backend b\n    option httpchk GET /alive\n    http-check disable-on-404\n    server s1 10.0.10.4:80 check\n");
 
-        Assert.True(Assert.IsType<HttpProbeSettings>(Assert.Single(import.Good().Backends).Check!.Probe).DrainsOn404);
-        Assert.Empty(import.Remarks);
+        Assert.True(Assert.IsType<HttpProbeSettings>(Assert.Single(import.AssertValid().Backends).Check!.Probe).DrainsOn404);
+        Assert.Empty(import.Warnings);
     }
 
     [Theory]
@@ -368,8 +368,8 @@ public sealed class HaproxyImportTests
     [InlineData("without ha.backends.b.servers.s2.address", "    server s2 10.0.10.6 check\n")]
     [InlineData("balance rdp-cookie", "    balance rdp-cookie")]
     [InlineData("http-check expect ! string x", "    option httpchk\n    http-check expect ! string x")]
-    public void What_a_backend_cannot_keep_is_remarked(string about, string line) =>
-        Assert.Contains(Importing.Of(haproxy: $"backend b\n    server s1 10.0.10.4:80 check\n{line}\n").Remarks, remark => remark.Contains(": " + about, StringComparison.Ordinal));
+    public void Unsupported_backend_setting_produces_a_warning(string about, string line) =>
+        Assert.Contains(ImportRun.Of(haproxy: $"backend b\n    server s1 10.0.10.4:80 check\n{line}\n").Warnings, warning => warning.Contains(": " + about, StringComparison.Ordinal));
 
     [Theory]
     [InlineData("nonsense here")]
@@ -379,5 +379,5 @@ public sealed class HaproxyImportTests
     [InlineData("listen l\n mode http\n bind *:80\n http-request deny if { path\n acl x path_beg /a\n redirect location /x if !\n server s 10.0.0.1:1\n")]
     [InlineData("frontend f\n bind 'open\n")]
     public void Broken_files_are_read_without_a_crash(string text) =>
-        Assert.Equal(0, Importing.Of(haproxy: text).Status);
+        Assert.Equal(0, ImportRun.Of(haproxy: text).Status);
 }

@@ -1,6 +1,6 @@
 namespace HaActors.Host.Tests.Import;
 
-/// <summary>Where requests go by the rules of an import, found by sending some.</summary>
+/// <summary>Sends requests through imported rules to check how they are routed.</summary>
 public sealed class HaproxyRoutingTests
 {
     private const string Backends = """
@@ -28,25 +28,25 @@ public sealed class HaproxyRoutingTests
     [InlineData("use_backend sorry if { nbsrv(sorry) ge 1 }\n use_backend api if { nbsrv(sorry) lt 1 }", "/", "api: GET / HTTP/1.1")]
     public void Request_goes_where_haproxy_sends_it(string choices, string path, string outcome)
     {
-        using var plane = new ImportedPlane(Importing.Of(haproxy: $"frontend www\n mode http\n bind *:80\n {choices}{Backends}").Good());
+        using var plane = new ImportedProxy(ImportRun.Of(haproxy: $"frontend www\n mode http\n bind *:80\n {choices}{Backends}").AssertValid());
 
-        Assert.Equal(outcome, plane.Ask(path));
+        Assert.Equal(outcome, plane.SendRequest(path));
     }
 
     [Theory]
     [InlineData("prefix nocache", "JSESSIONID-SRV")]
     [InlineData("rewrite", "JSESSIONID-SRV")]
     [InlineData("insert indirect nocache", "JSESSIONID")]
-    public void Cookie_that_is_also_the_applications_reaches_the_client(string mode, string name)
+    public void Cookie_name_shared_with_the_application_still_reaches_the_client(string mode, string name)
     {
-        var import = Importing.Of(haproxy: $"listen www\n mode http\n bind *:80\n cookie JSESSIONID {mode}\n server s1 10.0.10.4:80 cookie a\n");
-        using var plane = new ImportedPlane(import.Good());
+        var import = ImportRun.Of(haproxy: $"listen www\n mode http\n bind *:80\n cookie JSESSIONID {mode}\n server s1 10.0.10.4:80 cookie a\n");
+        using var plane = new ImportedProxy(import.AssertValid());
 
-        plane.Ask("/", "HTTP/1.1 200 OK\r\nSet-Cookie: JSESSIONID=of-the-application\r\nContent-Length: 0\r\n\r\n", out var heard);
+        plane.SendRequest("/", "HTTP/1.1 200 OK\r\nSet-Cookie: JSESSIONID=of-the-application\r\nContent-Length: 0\r\n\r\n", out var response);
 
-        Assert.Contains($"Set-Cookie: {name}=s1;", heard);
-        Assert.Equal(name != "JSESSIONID", heard.Contains("Set-Cookie: JSESSIONID=of-the-application\r\n", StringComparison.Ordinal));
-        Assert.Equal(name != "JSESSIONID", import.Remarks.Any(remark => remark.StartsWith($"haproxy.cfg:4: cookie JSESSIONID {mode}: the application's cookie is left as it is", StringComparison.Ordinal)));
+        Assert.Contains($"Set-Cookie: {name}=s1;", response);
+        Assert.Equal(name != "JSESSIONID", response.Contains("Set-Cookie: JSESSIONID=of-the-application\r\n", StringComparison.Ordinal));
+        Assert.Equal(name != "JSESSIONID", import.Warnings.Any(warning => warning.StartsWith($"haproxy.cfg:4: cookie JSESSIONID {mode}: the application's cookie is left as it is", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class HaproxyRoutingTests
     [InlineData("hdr(Host) admin.example", false)]
     public void Paths_are_normalized_and_hosts_match_as_in_haproxy(string condition, bool normalizesHost)
     {
-        var import = Importing.Of(haproxy: $$"""
+        var import = ImportRun.Of(haproxy: $$"""
             listen in
                 mode http
                 bind *:80
@@ -62,7 +62,7 @@ public sealed class HaproxyRoutingTests
                 server s1 10.0.10.4:80
             """);
 
-        var http = Assert.Single(import.Good().Frontends).Http!;
+        var http = Assert.Single(import.AssertValid().Frontends).Http!;
         Assert.Equal((true, normalizesHost), (http.NormalizesPath, http.NormalizesHost));
     }
 }

@@ -3,30 +3,30 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Import;
 
-/// <summary>Servers that HAProxy speaks TLS to.</summary>
+/// <summary>Import of servers that HAProxy connects to with TLS.</summary>
 public sealed class HaproxyServerTlsTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _ca = new();
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose() => _ca.Dispose();
 
     [Fact]
-    public void Words_behind_ssl_become_the_block_of_the_backend()
+    public void Ssl_options_become_the_tls_block_of_the_backend()
     {
-        var issued = _authority.Issue("proxy.test");
-        var bundle = Path.Combine(_authority.Folder, "bundle");
+        var issued = _ca.Issue("proxy.test");
+        var bundle = Path.Combine(_ca.Folder, "bundle");
         File.WriteAllText(bundle, File.ReadAllText(issued.Certificate) + "\n" + File.ReadAllText(issued.Key));
-        var import = Importing.Of(haproxy: $"""
+        var import = ImportRun.Of(haproxy: $"""
             backend app
-                default-server ssl verify required ca-file {_authority.CaFile} sni str(www.example.org)
+                default-server ssl verify required ca-file {_ca.CaFile} sni str(www.example.org)
                 server s1 10.0.10.4:443 alpn http/1.1,h2 crt {bundle} ssl-min-ver TLSv1.3 ciphers ALL
                 server s2 10.0.10.5:443 alpn http/1.1,h2 crt {bundle} ssl-min-ver TLSv1.3 ciphers ALL
             """);
 
-        var tls = Assert.Single(import.Good().Backends).Tls!;
-        Assert.Equal(("www.example.org", true, _authority.CaFile, TlsVersion.Tls13), (tls.Sni, tls.Verify, tls.CaFile, tls.Minimum));
+        var tls = Assert.Single(import.AssertValid().Backends).Tls!;
+        Assert.Equal(("www.example.org", true, _ca.CaFile, TlsVersion.Tls13), (tls.Sni, tls.Verify, tls.CaFile, tls.Minimum));
         Assert.Equal(("http/1.1", bundle), (Assert.Single(tls.Protocols), tls.Certificate!.ChainFile));
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
     }
 
     [Theory]
@@ -37,17 +37,17 @@ public sealed class HaproxyServerTlsTests : IDisposable
     [InlineData("", "ssl verify none check port 80", typeof(TcpProbeSettings))]
     [InlineData("", "ssl verify none check no-check-ssl", typeof(TcpProbeSettings))]
     [InlineData("", "check check-ssl verify none", typeof(TlsProbeSettings))]
-    public void Check_goes_through_tls_as_the_traffic_does_unless_it_goes_elsewhere(string option, string words, Type probe)
+    public void Check_inherits_tls_from_the_traffic_unless_overridden(string option, string options, Type probe)
     {
-        var import = Importing.Of(haproxy: $"""
+        var import = ImportRun.Of(haproxy: $"""
             backend app
                 {option}
-                server s1 10.0.10.4:443 {words}
+                server s1 10.0.10.4:443 {options}
             """);
 
-        var backend = Assert.Single(import.Good().Backends);
-        Assert.Empty(import.Remarks);
-        Assert.Equal(words.StartsWith("ssl", StringComparison.Ordinal), backend.Tls is { Verify: false });
+        var backend = Assert.Single(import.AssertValid().Backends);
+        Assert.Empty(import.Warnings);
+        Assert.Equal(options.StartsWith("ssl", StringComparison.Ordinal), backend.Tls is { Verify: false });
         var found = backend.Check!.Probe;
         Assert.IsType(probe, found);
         if (found is TlsProbeSettings tls)
@@ -61,14 +61,14 @@ public sealed class HaproxyServerTlsTests : IDisposable
     }
 
     [Fact]
-    public void Check_asks_for_a_name_of_its_own()
+    public void Check_sni_is_imported_separately()
     {
-        var import = Importing.Of(haproxy: """
+        var import = ImportRun.Of(haproxy: """
             backend app
                 server s1 10.0.10.4:443 ssl verify none sni str(www.example.org) check check-sni check.example.org
             """);
 
-        var backend = Assert.Single(import.Good().Backends);
+        var backend = Assert.Single(import.AssertValid().Backends);
         Assert.Equal(("www.example.org", "check.example.org"), (backend.Tls!.Sni, Assert.IsType<TlsProbeSettings>(backend.Check!.Probe).Tls.Sni));
     }
 
@@ -78,23 +78,23 @@ public sealed class HaproxyServerTlsTests : IDisposable
     [InlineData("ssl verify required sni str(a.test) verifyhost b.test", "server s1 … verifyhost b.test: the name that is asked for, a.test, is the one that is verified")]
     [InlineData("ssl verify none\n    server s2 10.0.10.5:443", "server s2: speaks no TLS there, as s1 does; here all servers of a backend do: give it a backend of its own")]
     [InlineData("ssl verify none\n    server s2 10.0.10.5:443 ssl verify required verifyhost s2.test", "server s2: its TLS is not that of s1, which the backend has: give it a backend of its own")]
-    public void What_differs_here_is_remarked(string words, string remark)
+    public void Difference_from_haproxy_produces_a_warning(string options, string warning)
     {
-        var import = Importing.Of(haproxy: $"""
+        var import = ImportRun.Of(haproxy: $"""
             backend app
-                server s1 10.0.10.4:443 {words}
+                server s1 10.0.10.4:443 {options}
             """);
 
-        import.Good();
-        Assert.EndsWith(": " + remark, Assert.Single(import.Remarks));
+        import.AssertValid();
+        Assert.EndsWith(": " + warning, Assert.Single(import.Warnings));
     }
 
     [Fact]
-    public void Words_of_tls_without_ssl_mean_nothing()
+    public void Tls_options_without_ssl_are_ignored()
     {
-        var import = Importing.Of(haproxy: "backend app\n    server s1 10.0.10.4:80 verify none ca-file /nowhere.pem alpn h2\n");
+        var import = ImportRun.Of(haproxy: "backend app\n    server s1 10.0.10.4:80 verify none ca-file /nowhere.pem alpn h2\n");
 
-        Assert.Null(Assert.Single(import.Good().Backends).Tls);
-        Assert.Empty(import.Remarks);
+        Assert.Null(Assert.Single(import.AssertValid().Backends).Tls);
+        Assert.Empty(import.Warnings);
     }
 }

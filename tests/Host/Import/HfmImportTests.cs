@@ -23,8 +23,8 @@ public sealed class HfmImportTests
     [Fact]
     public void Rule_becomes_a_backend_with_a_program_for_a_check()
     {
-        var import = Importing.Of(hfm: Rules);
-        var backend = Assert.Single(import.Good().Backends);
+        var import = ImportRun.Of(hfm: Rules);
+        var backend = Assert.Single(import.AssertValid().Backends);
 
         Assert.Equal("lb1-proxy", backend.Name);
         Assert.Equal("10.0.10.4", Assert.Single(backend.Servers).Host);
@@ -34,11 +34,11 @@ public sealed class HfmImportTests
         Assert.Contains("notify-up = [\"/usr/bin/env\", \"change\", \"up\", \"lb1\"]", import.Text);
     }
 
-    // hfm starts the program itself (exec.Command in its rule_driver.go), so that nothing in an argument means anything to a shell.
+    // hfm starts the program directly (exec.Command in its rule_driver.go), so no shell interprets the arguments.
     [Fact]
     public void Arguments_are_passed_as_they_are()
     {
-        var import = Importing.Of(hfm: """
+        var import = ImportRun.Of(hfm: """
             lb1 {
               shop {
                 test = "curl"
@@ -48,7 +48,7 @@ public sealed class HfmImportTests
               }
             }
             """);
-        var backend = Assert.Single(import.Good().Backends);
+        var backend = Assert.Single(import.AssertValid().Backends);
 
         var probe = Assert.IsType<ProgramProbeSettings>(backend.Check!.Probe);
         Assert.Equal("/usr/bin/env", probe.Command);
@@ -57,33 +57,33 @@ public sealed class HfmImportTests
     }
 
     [Fact]
-    public void Typographic_quotes_and_dashes_are_read_as_meant_and_remarked()
+    public void Typographic_quotes_and_dashes_are_normalized_with_a_warning()
     {
-        var import = Importing.Of(hfm: Rules);
+        var import = ImportRun.Of(hfm: Rules);
 
         Assert.Contains("\"--q\"", import.Text);
-        Assert.Equal(["hfm.conf:8: –q: the long dash is read as --", "hfm.conf:9: typographic quotes: read as plain ones"], import.Remarks.AsEnumerable());
+        Assert.Equal(["hfm.conf:8: –q: the long dash is read as --", "hfm.conf:9: typographic quotes: read as plain ones"], import.Warnings.AsEnumerable());
     }
 
     [Fact]
     public void Disabled_rule_is_left_out() =>
-        Assert.Contains(Importing.Of(hfm: Rules.Replace("proxy {", "proxy { status = disabled")).Remarks, remark => remark == "hfm.conf:5: lb1/proxy: disabled, left out");
+        Assert.Contains(ImportRun.Of(hfm: Rules.Replace("proxy {", "proxy { status = disabled")).Warnings, warning => warning == "hfm.conf:5: lb1/proxy: disabled, left out");
 
     [Theory]
     [InlineData("always-fail", CheckStatus.AlwaysFail)]
     [InlineData("always-success", CheckStatus.AlwaysSuccess)]
-    public void Rule_that_always_has_one_outcome_and_ends_keeps_both(string status, CheckStatus carried)
+    public void Forced_status_and_run_count_are_imported(string status, CheckStatus imported)
     {
-        var import = Importing.Of(hfm: Rules.Replace("proxy {", $"proxy {{ runs = 1\n status = {status}"));
-        var backend = Assert.Single(import.Good().Backends);
+        var import = ImportRun.Of(hfm: Rules.Replace("proxy {", $"proxy {{ runs = 1\n status = {status}"));
+        var backend = Assert.Single(import.AssertValid().Backends);
 
-        Assert.Equal((carried, 1), (backend.Check!.Status, backend.Check.Runs));
-        Assert.Contains(import.Remarks, remark => remark == $"hfm.conf:6: lb1/proxy: status = {status}: the change command runs at the first verdict and at changes, not at each run");
+        Assert.Equal((imported, 1), (backend.Check!.Status, backend.Check.Runs));
+        Assert.Contains(import.Warnings, warning => warning == $"hfm.conf:6: lb1/proxy: status = {status}: the change command runs at the first verdict and at changes, not at each run");
     }
 
     [Fact]
-    public void Change_commands_run_at_the_first_verdict() =>
-        Assert.True(Assert.Single(Importing.Of(hfm: Rules).Good().Backends).Notify is { First: true, Up.Length: 4 });
+    public void Change_commands_run_on_the_first_check_result() =>
+        Assert.True(Assert.Single(ImportRun.Of(hfm: Rules).AssertValid().Backends).Notify is { First: true, Up.Length: 4 });
 
     [Theory]
     [InlineData("a { b { test")]
@@ -91,12 +91,12 @@ public sealed class HfmImportTests
     [InlineData("a = [ \"x")]
     [InlineData("test = x")]
     public void Broken_files_are_read_without_a_crash(string text) =>
-        Assert.Equal(0, Importing.Of(hfm: text).Status);
+        Assert.Equal(0, ImportRun.Of(hfm: text).Status);
 
     [Fact]
-    public void Texts_of_several_lines_named_blocks_and_minutes_are_read()
+    public void Heredocs_named_blocks_and_minutes_are_read()
     {
-        var import = Importing.Of(hfm: """
+        var import = ImportRun.Of(hfm: """
             /* what
                it is */
             lb1 proxy {
@@ -112,14 +112,14 @@ public sealed class HfmImportTests
               change_success = "up"
             }
             """);
-        var backend = Assert.Single(import.Good().Backends);
+        var backend = Assert.Single(import.AssertValid().Backends);
 
         Assert.Equal(("lb1-proxy", TimeSpan.FromMinutes(1)), (backend.Name, backend.Check!.Inter));
         Assert.Equal(["/bin/sh", "-c", "echo \"down\"; # now\nexit 0"], backend.Notify!.Down.AsEnumerable());
         Assert.Equal(["/usr/bin/env", "up"], backend.Notify.Up.AsEnumerable());
         Assert.Equal(
             ["hfm.conf:3: lb1: hfm does not say where the server is; before traffic goes to it, put its address and port in place of lb1:1", "hfm.conf:5: timeout_int = 5parsecs: not a duration, and left out"],
-            import.Remarks.AsEnumerable());
+            import.Warnings.AsEnumerable());
     }
 
     [Theory]
@@ -127,9 +127,9 @@ public sealed class HfmImportTests
     [InlineData("interval = 0; timeout_int = 0;", 1, 1)]
     [InlineData("interval = 30s;", 30, 30)]
     [InlineData("interval = 30s; timeout_int = 5s;", 30, 5)]
-    public void Test_without_a_limit_may_take_its_whole_interval(string pace, int inter, int timeout)
+    public void Test_timeout_defaults_to_the_interval(string timing, int inter, int timeout)
     {
-        var check = Assert.Single(Importing.Of(hfm: $"web {{ http {{ test = \"/usr/bin/slow\"; {pace} }} }}").Good().Backends).Check!;
+        var check = Assert.Single(ImportRun.Of(hfm: $"web {{ http {{ test = \"/usr/bin/slow\"; {timing} }} }}").AssertValid().Backends).Check!;
 
         Assert.Equal((inter, timeout), ((int)check.Inter.TotalSeconds, (int)check.Timeout.TotalSeconds));
     }

@@ -36,7 +36,7 @@ public sealed class KeepalivedImportTests
     [Fact]
     public void Instance_becomes_a_vip_of_version_2()
     {
-        var vip = Assert.Single(Importing.Of(keepalived: Instance).Good().Vips);
+        var vip = Assert.Single(ImportRun.Of(keepalived: Instance).AssertValid().Vips);
 
         Assert.Equal("VI-1", vip.Name);
         Assert.Equal(51, vip.Id);
@@ -46,7 +46,7 @@ public sealed class KeepalivedImportTests
         Assert.Equal(["10.0.10.30/16", "10.0.10.31/32"], vip.Addresses.Select(address => address.ToString()));
     }
 
-    /// <summary>Each would write out more than there is memory or time for.</summary>
+    /// <summary>Expanding any of these inputs would exhaust memory or time.</summary>
     [Theory]
     [InlineData("$A=$A and $A again\nx $A\n")]
     [InlineData("$A=$A $A\n$A \n")]
@@ -54,26 +54,26 @@ public sealed class KeepalivedImportTests
     [InlineData("~SEQ(A,1,200000) ~SEQ(B,1,200000) $X=1\n")]
     [InlineData("~SEQ(A,1,100000) a line that is written anew in each round\n")]
     [InlineData("$N=\n~SEQ(A,1,20000) ~SEQ(B,1,2) $N a line that stands around a short definition\n")]
-    public void Definitions_that_multiply_end(string text)
+    public void Runaway_definition_expansion_is_stopped(string text)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
 
-        var import = Importing.Of(keepalived: $"{text}{Instance}");
+        var import = ImportRun.Of(keepalived: $"{text}{Instance}");
 
-        Assert.Contains(import.Remarks, remark => remark.Contains("write out more than 1,000,000 characters", StringComparison.Ordinal));
+        Assert.Contains(import.Warnings, warning => warning.Contains("write out more than 1,000,000 characters", StringComparison.Ordinal));
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 50_000_000);
     }
 
     [Fact]
-    public void Programs_that_are_notified_get_the_same_arguments_here()
+    public void Notify_programs_keep_their_arguments()
     {
-        var import = Importing.Of(keepalived: Instance.Replace("state MASTER", """
+        var import = ImportRun.Of(keepalived: Instance.Replace("state MASTER", """
             notify_master "/etc/keepalived/start.sh now"
             notify_backup /etc/keepalived/stop.sh nobody
             notify_stop "echo bye > /tmp/gone"
             notify "logger -t vip $HOSTNAME"
             """));
-        var notify = Assert.Single(import.Good().Vips).Notify;
+        var notify = Assert.Single(import.AssertValid().Vips).Notify;
 
         Assert.Equal(["/etc/keepalived/start.sh", "now"], notify.Master.ToArray());
         Assert.Equal(["/etc/keepalived/stop.sh"], notify.Backup.ToArray());
@@ -85,8 +85,8 @@ public sealed class KeepalivedImportTests
     [Fact]
     public void Script_becomes_a_track_without_a_shell()
     {
-        var import = Importing.Of(keepalived: Instance);
-        var track = Assert.Single(import.Good().Tracks);
+        var import = ImportRun.Of(keepalived: Instance);
+        var track = Assert.Single(import.AssertValid().Tracks);
 
         Assert.Equal(("mail", TimeSpan.FromSeconds(2), 3, 2, -60), (track.Name, track.Interval, track.Rise, track.Fall, track.Weight));
         var program = Assert.IsType<ScriptTarget>(track.Target).Program;
@@ -95,45 +95,45 @@ public sealed class KeepalivedImportTests
     }
 
     [Fact]
-    public void Master_is_home_to_the_vip_and_gets_it_back()
+    public void State_master_sets_home_and_return_home()
     {
-        var import = Importing.Of(keepalived: Instance);
+        var import = ImportRun.Of(keepalived: Instance);
 
-        Assert.Equal($"keepalived.conf:10: state MASTER: home = {Environment.MachineName}, as which this node was taken; it must be the node's ha.node.name", Assert.Single(import.Remarks));
-        Assert.True(import.Good().Placement.ReturnHome);
+        Assert.Equal($"keepalived.conf:10: state MASTER: home = {Environment.MachineName}, as which this node was taken; it must be the node's ha.node.name", Assert.Single(import.Warnings));
+        Assert.True(import.AssertValid().Placement.ReturnHome);
     }
 
     [Fact]
-    public void Missing_brace_is_one_remark_and_the_vip_is_there()
+    public void Missing_brace_produces_one_warning_and_the_vip_is_imported()
     {
-        var import = Importing.Of(keepalived: Instance.Replace("vrrp_instance VI.1 {", "vrrp_instance VI.1"));
+        var import = ImportRun.Of(keepalived: Instance.Replace("vrrp_instance VI.1 {", "vrrp_instance VI.1"));
 
-        Assert.Single(import.Good().Vips);
-        Assert.Contains("keepalived.conf:9: vrrp_instance VI.1: the { behind it is missing; read as if it were there", import.Remarks);
-        Assert.Equal(2, import.Remarks.Length);
+        Assert.Single(import.AssertValid().Vips);
+        Assert.Contains("keepalived.conf:9: vrrp_instance VI.1: the { behind it is missing; read as if it were there", import.Warnings);
+        Assert.Equal(2, import.Warnings.Length);
     }
 
     [Fact]
-    public void Script_that_looks_for_haproxy_is_left_out_with_its_replacement()
+    public void Script_that_checks_haproxy_is_omitted_with_a_suggested_replacement()
     {
-        var import = Importing.Of(keepalived: Instance.Replace("/usr/local/bin/check-mail -q", "systemctl status haproxy"));
+        var import = ImportRun.Of(keepalived: Instance.Replace("/usr/local/bin/check-mail -q", "systemctl status haproxy"));
 
-        Assert.Empty(import.Good().Tracks);
-        Assert.Contains(import.Remarks, remark => remark.StartsWith("keepalived.conf:2: vrrp_script mail: looks whether haproxy runs", StringComparison.Ordinal) && remark.Contains("requires = [BACKEND]"));
+        Assert.Empty(import.AssertValid().Tracks);
+        Assert.Contains(import.Warnings, warning => warning.StartsWith("keepalived.conf:2: vrrp_script mail: looks whether haproxy runs", StringComparison.Ordinal) && warning.Contains("requires = [BACKEND]"));
     }
 
     [Fact]
     public void Long_password_is_cut_as_keepalived_cuts_it()
     {
-        var import = Importing.Of(keepalived: Instance.Replace("1111", "SOMEPASSWORD!"));
+        var import = ImportRun.Of(keepalived: Instance.Replace("1111", "SOMEPASSWORD!"));
 
-        Assert.Equal("SOMEPASS", Assert.Single(import.Good().Vips).Password?.Text);
+        Assert.Equal("SOMEPASS", Assert.Single(import.AssertValid().Vips).Password?.Text);
     }
 
     [Fact]
-    public void Version_3_with_global_garp_settings_is_carried_over()
+    public void Version_3_with_global_garp_settings_is_imported()
     {
-        var import = Importing.Of(keepalived: """
+        var import = ImportRun.Of(keepalived: """
             global_defs {
                 vrrp_version 3
                 vrrp_garp_master_repeat 3
@@ -157,20 +157,20 @@ public sealed class KeepalivedImportTests
             }
             """);
 
-        var vip = Assert.Single(import.Good().Vips);
+        var vip = Assert.Single(import.AssertValid().Vips);
         Assert.Equal(RedundancyProtocol.Vrrp3, vip.Protocol);
         Assert.Equal(TimeSpan.FromMilliseconds(50), vip.AdvertInterval);
         Assert.False(vip.Preempt);
         Assert.Contains("garp-repeat = 3", import.Text);
         Assert.Contains("garp-refresh = 1m", import.Text);
         Assert.Contains("if-eth1-20 { type = interface, interface = \"eth1\", weight = 50 }", import.Text);
-        Assert.Equal("keepalived.conf:11: unicast_peer: add this node's own address to unicast-peers: all nodes share the list, and each leaves itself out", Assert.Single(import.Remarks));
+        Assert.Equal("keepalived.conf:11: unicast_peer: add this node's own address to unicast-peers: all nodes share the list, and each leaves itself out", Assert.Single(import.Warnings));
     }
 
     [Fact]
-    public void Virtual_mac_accept_mode_and_startup_delay_are_carried_over()
+    public void Virtual_mac_accept_mode_and_startup_delay_are_imported()
     {
-        var import = Importing.Of(keepalived: """
+        var import = ImportRun.Of(keepalived: """
             global_defs {
                 vrrp_version 3
                 vrrp_startup_delay 5.5
@@ -199,31 +199,31 @@ public sealed class KeepalivedImportTests
             }
             """);
 
-        var vips = import.Good().Vips;
+        var vips = import.AssertValid().Vips;
         Assert.Equal([new VirtualMacSettings("vm.7", FromOwnMac: false), new VirtualMacSettings("vrrp8", FromOwnMac: true)], vips.Select(vip => vip.VirtualMac));
         Assert.Equal([(false, 5.5), (true, 5.5)], vips.Select(vip => (vip.Accept, vip.StartupDelay.TotalSeconds)));
-        Assert.Equal("keepalived.conf:20: unicast_peer: add this node's own address to unicast-peers: all nodes share the list, and each leaves itself out", Assert.Single(import.Remarks));
+        Assert.Equal("keepalived.conf:20: unicast_peer: add this node's own address to unicast-peers: all nodes share the list, and each leaves itself out", Assert.Single(import.Warnings));
     }
 
     [Fact]
     public void Priority_255_is_that_of_an_address_owner()
     {
-        var import = Importing.Of(keepalived: Instance.Replace("priority 101", "priority 255").Insert(0, "global_defs {\n router_id mail-1\n}\n"));
+        var import = ImportRun.Of(keepalived: Instance.Replace("priority 101", "priority 255").Insert(0, "global_defs {\n router_id mail-1\n}\n"));
 
-        Assert.True(import.Good().Vips is [{ AddressOwner: true, Home: "mail-1" }]);
-        Assert.Contains("keepalived.conf:16: priority 255: the addresses are the node's own; home must name that node, mail-1 was taken", import.Remarks);
+        Assert.True(import.AssertValid().Vips is [{ AddressOwner: true, Home: "mail-1" }]);
+        Assert.Contains("keepalived.conf:16: priority 255: the addresses are the node's own; home must name that node, mail-1 was taken", import.Warnings);
     }
 
     [Theory]
     [InlineData("interval 7", 7)]
     [InlineData("interval 7\n timeout 3", 3)]
     [InlineData("", 1)]
-    public void Script_may_take_as_long_as_its_interval_unless_it_says_otherwise(string pace, int seconds)
+    public void Script_timeout_defaults_to_its_interval(string timing, int seconds)
     {
-        var import = Importing.Of(keepalived: $$"""
+        var import = ImportRun.Of(keepalived: $$"""
             vrrp_script look {
                 script "/usr/local/bin/look"
-                {{pace}}
+                {{timing}}
             }
             vrrp_instance web {
                 interface eth0
@@ -237,7 +237,7 @@ public sealed class KeepalivedImportTests
             }
             """);
 
-        Assert.Equal(TimeSpan.FromSeconds(seconds), Assert.IsType<ScriptTarget>(Assert.Single(import.Good().Tracks).Target).Timeout);
+        Assert.Equal(TimeSpan.FromSeconds(seconds), Assert.IsType<ScriptTarget>(Assert.Single(import.AssertValid().Tracks).Target).Timeout);
     }
 
     [Theory]
@@ -249,5 +249,5 @@ public sealed class KeepalivedImportTests
     [InlineData("virtual_server x y {\n real_server {\n")]
     [InlineData("\"open")]
     public void Broken_files_are_read_without_a_crash(string text) =>
-        Assert.Equal(0, Importing.Of(keepalived: text).Status);
+        Assert.Equal(0, ImportRun.Of(keepalived: text).Status);
 }

@@ -2,13 +2,13 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Tests.Import;
 
-/// <summary>What keepalived itself makes of values that it cannot use as they are. Compared with version 2.2.7 (<c>keepalived -t</c>).</summary>
+/// <summary>How keepalived adjusts values that it cannot use as written. Compared with version 2.2.7 (<c>keepalived -t</c>).</summary>
 public sealed class KeepalivedRoundingTests
 {
     [Fact]
     public void Sample_that_keepalived_ships_is_a_good_configuration()
     {
-        var import = Importing.Of(keepalived: """
+        var import = ImportRun.Of(keepalived: """
             global_defs {
                vrrp_skip_check_adv_addr
                vrrp_strict
@@ -52,7 +52,7 @@ public sealed class KeepalivedRoundingTests
             }
             """);
 
-        var settings = import.Good();
+        var settings = import.AssertValid();
         Assert.Null(Assert.Single(settings.Vips).Password);
         Assert.True(Assert.Single(settings.Backends).Balancing.Stick is { NeedsHttp: false });
         Assert.Contains("stick-table { expire = 50s }", import.Text);
@@ -65,41 +65,41 @@ public sealed class KeepalivedRoundingTests
     [InlineData("advert_int 2.5", "10.0.10.5", RedundancyProtocol.Vrrp2, 3000)]
     [InlineData("version 3\n advert_int 0.015", "10.0.10.5", RedundancyProtocol.Vrrp3, 20)]
     [InlineData("version 3\n advert_int 60", "10.0.10.5", RedundancyProtocol.Vrrp3, 40950)]
-    public void Advert_interval_is_what_an_advert_can_carry(string lines, string address, RedundancyProtocol protocol, int milliseconds)
+    public void Advert_interval_is_rounded_to_what_the_protocol_can_encode(string lines, string address, RedundancyProtocol protocol, int milliseconds)
     {
-        var import = Importing.Of(keepalived: Instance(lines, address));
+        var import = ImportRun.Of(keepalived: Instance(lines, address));
 
-        var vip = Assert.Single(import.Good().Vips);
+        var vip = Assert.Single(import.AssertValid().Vips);
         Assert.Equal((protocol, TimeSpan.FromMilliseconds(milliseconds)), (vip.Protocol, vip.AdvertInterval));
-        Assert.Contains("to which keepalived rounds it too", Assert.Single(import.Remarks));
+        Assert.Contains("to which keepalived rounds it too", Assert.Single(import.Warnings));
     }
 
     [Theory]
     [InlineData("authentication {\n auth_type PASS\n auth_pass 1111\n }", "")]
     [InlineData("version 2", "keepalived.conf:4: version 2: has no adverts over IPv6 (RFC 3768); version 3 is spoken")]
-    public void Instance_of_ipv6_speaks_version_3(string lines, string remark)
+    public void Ipv6_instance_uses_version_3(string lines, string warning)
     {
-        // Of eth6 the reader of these tests knows no addresses.
-        var import = Importing.Of(keepalived: Instance(lines, "2001:db8::10/64").Replace("eth0", "eth6"));
+        // The reader in these tests knows no addresses for eth6.
+        var import = ImportRun.Of(keepalived: Instance(lines, "2001:db8::10/64").Replace("eth0", "eth6"));
 
-        Assert.Equal(RedundancyProtocol.Vrrp3, Assert.Single(import.Good().Vips).Protocol);
-        Assert.Equal(remark, string.Join('\n', import.Remarks));
+        Assert.Equal(RedundancyProtocol.Vrrp3, Assert.Single(import.AssertValid().Vips).Protocol);
+        Assert.Equal(warning, string.Join('\n', import.Warnings));
     }
 
     [Theory]
     [InlineData("garp_master_repeat 0", 1)]
     [InlineData("garp_master_repeat 7", 7)]
     public void Announcements_are_repeated_once_at_least(string line, int times) =>
-        Assert.Equal(times, Assert.Single(Importing.Of(keepalived: Instance(line, "10.0.10.5")).Good().Vips).Garp.Repeat);
+        Assert.Equal(times, Assert.Single(ImportRun.Of(keepalived: Instance(line, "10.0.10.5")).AssertValid().Vips).Garp.Repeat);
 
     [Fact]
-    public void Addresses_beyond_those_of_a_vip_are_remarked_one_by_one()
+    public void Each_address_beyond_the_vip_limit_produces_a_warning()
     {
-        var import = Importing.Of(keepalived: Instance(
+        var import = ImportRun.Of(keepalived: Instance(
             "virtual_ipaddress_excluded {\n 10.0.10.99\n 10.0.10.100\n }", string.Join('\n', Enumerable.Range(2, 19).Select(host => $"10.0.10.{host}"))));
 
-        Assert.Equal(20, Assert.Single(import.Good().Vips).Addresses.Length);
-        Assert.Equal("keepalived.conf:6: 10.0.10.100: a VIP has 20 addresses at most; give this one to another VIP", Assert.Single(import.Remarks));
+        Assert.Equal(20, Assert.Single(import.AssertValid().Vips).Addresses.Length);
+        Assert.Equal("keepalived.conf:6: 10.0.10.100: a VIP has 20 addresses at most; give this one to another VIP", Assert.Single(import.Warnings));
     }
 
     [Theory]
@@ -108,13 +108,13 @@ public sealed class KeepalivedRoundingTests
     [InlineData("\"Pa!ss12\"", "Pa!ss12", false)]
     [InlineData("Pa\\!ss12", "Pa!ss12", false)]
     [InlineData("Pass12 ! of the site", "Pass12", false)]
-    public void Password_ends_where_keepalived_sees_a_comment(string written, string password, bool isRemarked)
+    public void Password_ends_where_keepalived_sees_a_comment(string written, string password, bool hasWarning)
     {
-        var import = Importing.Of(keepalived: Instance($"authentication {{\n auth_type PASS\n auth_pass {written}\n }}", "10.0.10.5"));
+        var import = ImportRun.Of(keepalived: Instance($"authentication {{\n auth_type PASS\n auth_pass {written}\n }}", "10.0.10.5"));
 
-        Assert.Equal(password, Assert.Single(import.Good().Vips).Password?.Text);
-        Assert.Equal(isRemarked, import.Remarks.Any(remark => remark.StartsWith("keepalived.conf:6: auth_pass: ", StringComparison.Ordinal)));
-        Assert.DoesNotContain(import.Remarks, remark => remark.Contains("Pa", StringComparison.Ordinal));
+        Assert.Equal(password, Assert.Single(import.AssertValid().Vips).Password?.Text);
+        Assert.Equal(hasWarning, import.Warnings.Any(warning => warning.StartsWith("keepalived.conf:6: auth_pass: ", StringComparison.Ordinal)));
+        Assert.DoesNotContain(import.Warnings, warning => warning.Contains("Pa", StringComparison.Ordinal));
     }
 
     private static string Instance(string lines, string addresses) =>

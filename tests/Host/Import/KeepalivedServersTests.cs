@@ -2,13 +2,13 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Tests.Import;
 
-/// <summary><c>virtual_server</c> and what is in it; defaults are those of keepalived.conf(5).</summary>
+/// <summary>Import of <c>virtual_server</c> blocks. The defaults are those of keepalived.conf(5).</summary>
 public sealed class KeepalivedServersTests
 {
     [Fact]
     public void Virtual_server_becomes_a_frontend_and_a_backend()
     {
-        var settings = Importing.Of(keepalived: """
+        var settings = ImportRun.Of(keepalived: """
             virtual_server 10.0.10.50 80 {
                 delay_loop 6
                 lb_algo wlc
@@ -26,7 +26,7 @@ public sealed class KeepalivedServersTests
                     }
                 }
             }
-            """).Good();
+            """).AssertValid();
 
         Assert.Equal("10.0.10.50:80", Assert.Single(Assert.Single(settings.Frontends).Binds).ToString());
         var backend = Assert.Single(settings.Backends);
@@ -36,9 +36,9 @@ public sealed class KeepalivedServersTests
     }
 
     [Fact]
-    public void Each_real_server_keeps_its_own_checker_wherever_it_stands()
+    public void Each_real_server_keeps_its_own_checker()
     {
-        var import = Importing.Of(keepalived: Service("""
+        var import = ImportRun.Of(keepalived: Service("""
             real_server 10.0.10.3 80 {
                 inhibit_on_failure
                 notify_down "/usr/bin/logger down"
@@ -63,7 +63,7 @@ public sealed class KeepalivedServersTests
             real_server 10.0.10.5 80 {
             }
             """));
-        var backend = Assert.Single(import.Good().Backends);
+        var backend = Assert.Single(import.AssertValid().Backends);
 
         Assert.Null(backend.Check);
         var (http, tcp, none) = (Check(backend, "s1")!, Check(backend, "s2")!, Check(backend, "s3"));
@@ -75,13 +75,13 @@ public sealed class KeepalivedServersTests
         Assert.Null(none);
         Assert.Equal(
             ["notify_down /usr/bin/logger down", "PING_CHECK", "TCP_CHECK: bindto 10.0.10.1"],
-            import.Remarks.Select(remark => remark[(remark.IndexOf(": ", StringComparison.Ordinal) + 2)..remark.LastIndexOf(": ", StringComparison.Ordinal)]));
+            import.Warnings.Select(warning => warning[(warning.IndexOf(": ", StringComparison.Ordinal) + 2)..warning.LastIndexOf(": ", StringComparison.Ordinal)]));
     }
 
     [Fact]
-    public void Checker_that_all_real_servers_have_is_the_backends()
+    public void Checker_shared_by_all_real_servers_becomes_the_backend_check()
     {
-        var import = Importing.Of(keepalived: Service("""
+        var import = ImportRun.Of(keepalived: Service("""
             real_server 10.0.10.3 80 {
                 TCP_CHECK {
                 }
@@ -91,9 +91,9 @@ public sealed class KeepalivedServersTests
                 }
             }
             """));
-        var backend = Assert.Single(import.Good().Backends);
+        var backend = Assert.Single(import.AssertValid().Backends);
 
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
         Assert.Equal(
             (TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(1), 1, 2),
             (backend.Check!.Inter, backend.Check.Timeout, backend.Check.FastInter, backend.Check.Rise, backend.Check.Fall));
@@ -101,30 +101,30 @@ public sealed class KeepalivedServersTests
     }
 
     [Fact]
-    public void Program_may_take_as_long_as_the_delay_between_runs_and_has_one_try()
+    public void Misc_check_times_out_after_delay_loop_and_is_not_retried()
     {
-        var backend = Assert.Single(Importing.Of(keepalived: Service("""
+        var backend = Assert.Single(ImportRun.Of(keepalived: Service("""
             delay_loop 20
             real_server 10.0.10.3 80 {
                 MISC_CHECK {
                     misc_path "/usr/local/bin/look 10.0.10.3"
                 }
             }
-            """)).Good().Backends);
+            """)).AssertValid().Backends);
 
-        Assert.Equal((TimeSpan.FromSeconds(20), 1), (backend.Check!.Limit, backend.Check.Fall));
+        Assert.Equal((TimeSpan.FromSeconds(20), 1), (backend.Check!.EffectiveTimeout, backend.Check.Fall));
     }
 
     [Fact]
     public void Weight_that_is_not_given_is_1()
     {
-        var backend = Assert.Single(Importing.Of(keepalived: Service("""
+        var backend = Assert.Single(ImportRun.Of(keepalived: Service("""
             real_server 10.0.10.3 80 {
                 weight 3
             }
             real_server 10.0.10.4 80 {
             }
-            """)).Good().Backends);
+            """)).AssertValid().Backends);
 
         Assert.Equal([3, 1], backend.Servers.Select(server => server.Weight));
     }
@@ -136,30 +136,30 @@ public sealed class KeepalivedServersTests
     [InlineData("lb_algo rr\nlb_kind DR", BalanceAlgorithm.RoundRobin, false)]
     [InlineData("lb_algo rr\nlb_kind NAT\npersistence_timeout 50", BalanceAlgorithm.RoundRobin, false)]
     [InlineData("lb_algo lc\nlb_kind NAT", BalanceAlgorithm.LeastConnections, false)]
-    public void Nat_that_is_asked_for_is_the_kernels_where_it_does_all_else(string settings, BalanceAlgorithm balance, bool isKernel)
+    public void Explicit_nat_becomes_kernel_mode_if_all_other_settings_allow_it(string settings, BalanceAlgorithm balance, bool isKernel)
     {
-        var import = Importing.Of(keepalived: Service($"{settings}\nreal_server 10.0.10.3 80 {{\nTCP_CHECK {{\n}}\n}}"));
-        var services = import.Good();
+        var import = ImportRun.Of(keepalived: Service($"{settings}\nreal_server 10.0.10.3 80 {{\nTCP_CHECK {{\n}}\n}}"));
+        var services = import.AssertValid();
 
         Assert.Equal(isKernel, Assert.Single(services.Frontends).Kernel is not null);
         var backend = Assert.Single(services.Backends);
         Assert.Equal((balance, isKernel), (backend.Balance, backend.Balancing.SourceClient));
-        Assert.Equal(settings.Contains("lb_kind", StringComparison.Ordinal) && !isKernel, import.Remarks.Any(remark => remark.Contains("connections go through the proxy", StringComparison.Ordinal)));
+        Assert.Equal(settings.Contains("lb_kind", StringComparison.Ordinal) && !isKernel, import.Warnings.Any(warning => warning.Contains("connections go through the proxy", StringComparison.Ordinal)));
     }
 
     [Fact]
-    public void Datagrams_are_the_kernels_and_what_it_lacks_is_said()
+    public void Udp_becomes_kernel_mode_with_warnings_for_unsupported_settings()
     {
-        var import = Importing.Of(keepalived: Service("protocol UDP\nlb_algo lc\nreal_server 10.0.10.3 53 {\nuthreshold 10\n}")
+        var import = ImportRun.Of(keepalived: Service("protocol UDP\nlb_algo lc\nreal_server 10.0.10.3 53 {\nuthreshold 10\n}")
             + Service("lb_kind DR\nlb_algo rr\nprotocol UDP\npersistence_timeout 50\nreal_server 10.0.10.3 53 {\n}").Replace("10.50 80", "10.51 53", StringComparison.Ordinal)
             + Service("real_server 10.0.10.3 80 {\n}"));
-        var services = import.Good();
+        var services = import.AssertValid();
 
         Assert.Equal(["10.0.10.50:80", "udp 10.0.10.50:80", "udp 10.0.10.51:53"], services.Frontends.SelectMany(frontend => frontend.Endpoints).Order());
         Assert.Equal(
             [(BalanceAlgorithm.LeastConnections, false), (BalanceAlgorithm.RoundRobin, true), (BalanceAlgorithm.Source, false)],
             services.Backends.OrderBy(backend => backend.Name).Select(backend => (backend.Balance, backend.Balancing.SourceClient)));
-        Assert.Equal(4, import.Remarks.Count());
+        Assert.Equal(4, import.Warnings.Count());
     }
 
     private static CheckSettings? Check(BackendSettings backend, string server) => backend.CheckOf(backend.Servers.Single(each => each.Name == server));

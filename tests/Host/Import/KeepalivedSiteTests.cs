@@ -3,18 +3,20 @@ using HaActors.Host.Tests.Config;
 
 namespace HaActors.Host.Tests.Import;
 
-/// <summary>What keepalived's files say of several machines, and by its parser's own means (keepalived.conf(5), "Advanced configuration").</summary>
+/// <summary>
+/// keepalived files that describe several machines or use its parser features (keepalived.conf(5), "Advanced configuration").
+/// </summary>
 public sealed class KeepalivedSiteTests
 {
     [Fact]
-    public void Unicast_peers_are_all_nodes_with_that_of_the_file_first()
+    public void Unicast_peers_list_all_nodes_starting_with_the_source_address()
     {
-        var import = Importing.Of(keepalived: Instance("unicast_src_ip 10.0.10.11\n unicast_peer {\n 10.0.10.12 min_ttl 250\n 10.0.10.13 min_ttl 254\n }"));
-        var vip = Assert.Single(import.Good().Vips);
+        var import = ImportRun.Of(keepalived: Instance("unicast_src_ip 10.0.10.11\n unicast_peer {\n 10.0.10.12 min_ttl 250\n 10.0.10.13 min_ttl 254\n }"));
+        var vip = Assert.Single(import.AssertValid().Vips);
 
         Assert.Equal(["10.0.10.11", "10.0.10.12", "10.0.10.13"], vip.UnicastPeers.Select(peer => peer.ToString()));
         Assert.Equal(250, vip.UnicastMinTtl);
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
     }
 
     [Theory]
@@ -23,21 +25,21 @@ public sealed class KeepalivedSiteTests
     [InlineData("weight -60", -60, false)]
     [InlineData("weight 0", 0, false)]
     [InlineData("weight -20 reverse", -50, true)]
-    public void Failed_script_moves_the_address_as_its_weight_says(string weight, int ours, bool reverse)
+    public void Script_weight_is_mapped_so_that_a_failure_moves_the_vip(string weight, int ours, bool reverse)
     {
-        var import = Importing.Of(keepalived: $"vrrp_script app {{\n script /usr/local/bin/check-app\n {weight}\n}}\n" + Instance("track_script {\n app\n }"));
-        var track = Assert.Single(import.Good().Tracks);
+        var import = ImportRun.Of(keepalived: $"vrrp_script app {{\n script /usr/local/bin/check-app\n {weight}\n}}\n" + Instance("track_script {\n app\n }"));
+        var track = Assert.Single(import.AssertValid().Tracks);
 
         Assert.Equal((ours, reverse), (track.Weight, track.Reverse));
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
     }
 
     [Theory]
     [InlineData("app", 1, false)]
     [InlineData("app weight -3 reverse", -3, true)]
-    public void Number_in_a_file_counts_once_where_no_weight_is_given(string use, int weight, bool reverse)
+    public void Track_file_weight_defaults_to_1(string use, int weight, bool reverse)
     {
-        var track = Assert.Single(Importing.Of(keepalived: "track_file app {\n file /run/app\n}\n" + Instance($"track_file {{\n {use}\n }}")).Good().Tracks);
+        var track = Assert.Single(ImportRun.Of(keepalived: "track_file app {\n file /run/app\n}\n" + Instance($"track_file {{\n {use}\n }}")).AssertValid().Tracks);
 
         Assert.Equal((weight, reverse), (track.Weight, track.Reverse));
     }
@@ -52,28 +54,28 @@ public sealed class KeepalivedSiteTests
     [InlineData("/etc/keepalived/check_app.sh haproxy-vip", true)]
     [InlineData("curl -sf http://127.0.0.1/haproxy", true)]
     [InlineData("pgrep haproxy-exporter", true)]
-    public void Script_is_left_out_for_what_it_does_not_for_its_folder(string script, bool stays)
+    public void Script_is_omitted_only_if_it_checks_the_haproxy_process(string script, bool stays)
     {
-        var import = Importing.Of(keepalived: $"vrrp_script look {{\n script \"{script}\"\n}}\n" + Instance("track_script {\n look\n }"));
+        var import = ImportRun.Of(keepalived: $"vrrp_script look {{\n script \"{script}\"\n}}\n" + Instance("track_script {\n look\n }"));
 
-        Assert.Equal(stays ? 1 : 0, import.Good().Tracks.Length);
-        Assert.Equal(!stays, import.Remarks.Any(remark => remark.Contains("requires = [BACKEND]", StringComparison.Ordinal)));
+        Assert.Equal(stays ? 1 : 0, import.AssertValid().Tracks.Length);
+        Assert.Equal(!stays, import.Warnings.Any(warning => warning.Contains("requires = [BACKEND]", StringComparison.Ordinal)));
     }
 
     [Fact]
-    public void Script_that_can_be_read_is_judged_by_what_it_runs()
+    public void Readable_script_is_classified_by_its_content()
     {
         using var files = new TempFiles();
         var (haproxy, other) = (files.Write("look.sh", "#!/bin/sh\n# asks nginx\npidof haproxy\n"), files.Write("chk_haproxy.sh", "#!/bin/sh\ncurl -sf http://127.0.0.1/\n"));
-        var import = Importing.Of(keepalived: $"vrrp_script a {{\n script {haproxy}\n}}\nvrrp_script b {{\n script {other}\n}}\n" + Instance("track_script {\n a\n b\n }"));
+        var import = ImportRun.Of(keepalived: $"vrrp_script a {{\n script {haproxy}\n}}\nvrrp_script b {{\n script {other}\n}}\n" + Instance("track_script {\n a\n b\n }"));
 
-        Assert.Equal("b", Assert.Single(import.Good().Tracks).Name);
+        Assert.Equal("b", Assert.Single(import.AssertValid().Tracks).Name);
     }
 
     [Fact]
     public void File_of_several_machines_becomes_one_configuration_for_all()
     {
-        var import = Importing.Of(keepalived: Instance("""
+        var import = ImportRun.Of(keepalived: Instance("""
             @main priority 110
             @spare priority 100
             @main unicast_src_ip 10.0.10.11
@@ -83,19 +85,19 @@ public sealed class KeepalivedSiteTests
                 @^spare 10.0.10.12
             }
             """));
-        var vip = Assert.Single(import.Good().Vips);
+        var vip = Assert.Single(import.AssertValid().Vips);
 
         Assert.Equal("main", vip.Home);
         Assert.Equal(["10.0.10.11", "10.0.10.12"], vip.UnicastPeers.Select(peer => peer.ToString()));
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
     }
 
     [Fact]
-    public void Definitions_sequences_and_includes_are_written_out()
+    public void Definitions_sequences_and_includes_are_expanded()
     {
         using var files = new TempFiles();
         var included = files.Write("conf.d/one.conf", "$NET=10.0.10\n");
-        var import = Importing.Of(keepalived: $$"""
+        var import = ImportRun.Of(keepalived: $$"""
             include {{Path.GetDirectoryName(included)}}/*.conf
             $VIP= \
             vrrp_instance vip-${ID} { \
@@ -108,27 +110,27 @@ public sealed class KeepalivedSiteTests
             ~SEQ(ID, 21, 23) $VIP
             """);
 
-        Assert.Equal([("vip-21", "10.0.10.21"), ("vip-22", "10.0.10.22"), ("vip-23", "10.0.10.23")], import.Good().Vips.Select(vip => (vip.Name, vip.Addresses[0].Address.ToString())));
-        Assert.Empty(import.Remarks);
+        Assert.Equal([("vip-21", "10.0.10.21"), ("vip-22", "10.0.10.22"), ("vip-23", "10.0.10.23")], import.AssertValid().Vips.Select(vip => (vip.Name, vip.Addresses[0].Address.ToString())));
+        Assert.Empty(import.Warnings);
     }
 
     [Fact]
     public void Group_stays_together_and_its_tracks_are_those_of_its_instances()
     {
-        var import = Importing.Of(keepalived: "vrrp_script app {\n script /usr/local/bin/check-app\n}\n"
+        var import = ImportRun.Of(keepalived: "vrrp_script app {\n script /usr/local/bin/check-app\n}\n"
             + "vrrp_sync_group both {\n group {\n a\n b\n }\n track_script {\n app\n }\n notify_master /usr/local/bin/up\n}\n" + Instance("") + Instance("").Replace(" a {", " b {").Replace("id 7", "id 8").Replace("10.5", "10.6"));
-        var vips = import.Good().Vips;
+        var vips = import.AssertValid().Vips;
 
         Assert.All(vips, vip => Assert.Equal(["app"], vip.Track.AsEnumerable()));
         Assert.Equal([1, 0], vips.Select(vip => vip.Notify.Master.Length));
         Assert.All(vips, vip => Assert.Equal("both", vip.Together));
-        Assert.Empty(import.Remarks);
+        Assert.Empty(import.Warnings);
     }
 
     [Fact]
-    public void Mail_is_handed_to_sendmail_beside_the_program_that_runs_already()
+    public void Smtp_alert_calls_sendmail_before_the_existing_notify_program()
     {
-        var notify = Assert.Single(Importing.Of(keepalived: "global_defs {\n notification_email {\n root@example.org\n }\n}\n" + Instance("smtp_alert\n notify /usr/local/bin/changed")).Good().Vips).Notify.Any;
+        var notify = Assert.Single(ImportRun.Of(keepalived: "global_defs {\n notification_email {\n root@example.org\n }\n}\n" + Instance("smtp_alert\n notify /usr/local/bin/changed")).AssertValid().Vips).Notify.Any;
 
         Assert.Equal(["/bin/sh", "-c"], notify[..2].AsEnumerable());
         Assert.Contains("To: root@example.org", notify[2]);
@@ -144,8 +146,8 @@ public sealed class KeepalivedSiteTests
     public void Virtual_server_has_the_defaults_of_ipvs(string line, string balance, int idle)
     {
         var global = line == "lvs_timeouts" ? "global_defs {\n lvs_timeouts tcp 7200 udp 10\n}\n" : "";
-        var import = Importing.Of(keepalived: $"{global}virtual_server 10.0.10.50 80 {{\n {(global.Length > 0 ? "" : line)}\n real_server 10.0.10.3 80 {{\n weight 1\n }}\n real_server 10.0.10.4 80 {{\n weight 5\n }}\n}}\n");
-        var settings = import.Good();
+        var import = ImportRun.Of(keepalived: $"{global}virtual_server 10.0.10.50 80 {{\n {(global.Length > 0 ? "" : line)}\n real_server 10.0.10.3 80 {{\n weight 1\n }}\n real_server 10.0.10.4 80 {{\n weight 5\n }}\n}}\n");
+        var settings = import.AssertValid();
 
         Assert.Contains($"balance = {balance}", import.Text);
         Assert.Equal(TimeSpan.FromSeconds(idle), settings.Frontends[0].Timeouts.Client);
@@ -155,9 +157,9 @@ public sealed class KeepalivedSiteTests
     [Fact]
     public void Group_of_virtual_servers_listens_at_each_address()
     {
-        var import = Importing.Of(keepalived: "virtual_server_group web {\n 10.0.10.50 80\n 10.0.10.60-61 8080\n}\nvirtual_server group web {\n real_server 10.0.10.3 80 {\n }\n}\n");
+        var import = ImportRun.Of(keepalived: "virtual_server_group web {\n 10.0.10.50 80\n 10.0.10.60-61 8080\n}\nvirtual_server group web {\n real_server 10.0.10.3 80 {\n }\n}\n");
 
-        Assert.Equal([IPEndPoint.Parse("10.0.10.50:80"), IPEndPoint.Parse("10.0.10.60:8080"), IPEndPoint.Parse("10.0.10.61:8080")], Assert.Single(import.Good().Frontends).Binds.AsEnumerable());
+        Assert.Equal([IPEndPoint.Parse("10.0.10.50:80"), IPEndPoint.Parse("10.0.10.60:8080"), IPEndPoint.Parse("10.0.10.61:8080")], Assert.Single(import.AssertValid().Frontends).Binds.AsEnumerable());
     }
 
     private static string Instance(string lines) =>

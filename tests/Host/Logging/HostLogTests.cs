@@ -38,7 +38,7 @@ public sealed class HostLogTests
     }
 
     [Fact]
-    public void Line_that_cannot_be_written_is_told_and_harms_nobody()
+    public void Failed_write_raises_LineLost_and_does_not_throw()
     {
         var lost = new List<string>();
         var log = new HostLog(new FullDisk(), LogLevelName.Info, journal: false, TimeProvider.System);
@@ -48,7 +48,7 @@ public sealed class HostLogTests
     }
 
     [Fact]
-    public async Task Events_of_an_actor_system_come_in_with_the_actors_path()
+    public async Task Akka_log_events_are_written_with_the_actor_path()
     {
         var lines = new LineWriter("hello from the actor");
         var before = HostLog.Current;
@@ -67,7 +67,7 @@ public sealed class HostLogTests
         public Greeter() => Receive<string>(text => Context.GetLogger().Info("{0} from the actor", text));
     }
 
-    /// <summary>Ends a task when a line with a mark is written.</summary>
+    /// <summary>Completes a task when a line that contains the marker is written.</summary>
     private sealed class LineWriter(string mark) : StringWriter
     {
         private readonly TaskCompletionSource<string> _seen = new(TaskCreationOptions.RunContinuationsAsynchronously);

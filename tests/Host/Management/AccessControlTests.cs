@@ -4,10 +4,10 @@ using PbmStatus = HaActors.Pbm.ExitStatus;
 
 namespace HaActors.Host.Tests.Management;
 
-/// <summary>What the accounts of this machine may do, by the port and by the socket file.</summary>
+/// <summary>The permissions of local accounts on the TCP port and on the socket file.</summary>
 public sealed class AccessControlTests : IDisposable
 {
-    /// <summary>Asks for a command in a frame of its own and prints the answer, unless it hangs up before.</summary>
+    /// <summary>Sends one command frame and prints the reply, unless it is set to disconnect first.</summary>
     private const string Client = """
         use IO::Socket::INET; use IO::Socket::UNIX;
         my ($place, $command, $stays) = @ARGV;
@@ -31,12 +31,12 @@ public sealed class AccessControlTests : IDisposable
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Stranger_runs_what_is_listed_and_nothing_else(bool byFile)
+    public async Task Other_account_can_run_only_user_level_commands(bool byFile)
     {
         await using var node = Start(PbmLevel.User);
-        var place = byFile ? SocketFile : $"{node.Port}";
-        Assert.Contains("\"text\":\"3\"", AsStranger(place, "count"));
-        Assert.Matches("test fail is for root.*Your level is user .ha.admin.pbm.others.", AsStranger(place, "fail"));
+        var endpoint = byFile ? SocketFile : $"{node.Port}";
+        Assert.Contains("\"text\":\"3\"", RunAsOtherAccount(endpoint, "count"));
+        Assert.Matches("test fail is for root.*Your level is user .ha.admin.pbm.others.", RunAsOtherAccount(endpoint, "fail"));
     }
 
     [Fact]
@@ -52,24 +52,24 @@ public sealed class AccessControlTests : IDisposable
     {
         await using var node = Start(group: "adm");
         var group = File.ReadLines("/etc/group").Select(line => line.Split(':')).First(fields => fields[0] == "adm")[2];
-        Assert.Contains("no luck", AsStranger(SocketFile, "fail", $"--groups={group}"));
-        Assert.Contains($"through {SocketFile}, members of the group adm", AsStranger(SocketFile, "fail"));
+        Assert.Contains("no luck", RunAsOtherAccount(SocketFile, "fail", $"--groups={group}"));
+        Assert.Contains($"through {SocketFile}, members of the group adm", RunAsOtherAccount(SocketFile, "fail"));
     }
 
-    // The kernel lists an end of a connection that nobody holds any longer as root's.
+    // The kernel reports a socket that no process holds any longer as owned by root.
     [SkippableFact]
-    public async Task Stranger_who_hangs_up_at_once_is_not_taken_for_root()
+    public async Task Account_that_disconnects_immediately_is_not_mistaken_for_root()
     {
         var left = new TaskCompletionSource();
         await using var node = Start(left: left);
         for (var i = 0; i < 20; i++)
-            AsStranger($"{node.Port}", "watch", stays: false);
+            RunAsOtherAccount($"{node.Port}", "watch", waitsForReply: false);
         Assert.Equal(PbmStatus.Success, (await node.PbmAsync("help")).Status);
         Assert.False(left.Task.IsCompleted, "a command of a stranger was run");
     }
 
     [Fact]
-    public async Task File_that_a_dead_process_left_is_replaced_and_a_living_ones_is_not()
+    public async Task Stale_socket_file_is_replaced_and_a_live_one_is_not()
     {
         File.WriteAllText(SocketFile, "");
         await using (var first = Start())
@@ -86,18 +86,18 @@ public sealed class AccessControlTests : IDisposable
     private PbmNode Start(PbmLevel others = PbmLevel.None, string group = "", TaskCompletionSource? left = null) =>
         PbmNode.Start(TestPalette.Commands(left), new PbmSettings(null, SocketFile, group, others, Remote: PbmLevel.Admin));
 
-    /// <summary>What an account is answered that owns nothing here.</summary>
-    private static string AsStranger(string place, string command, string groups = "--clear-groups", bool stays = true)
+    /// <summary>Runs the command as an unprivileged account and returns the reply.</summary>
+    private static string RunAsOtherAccount(string endpoint, string command, string groups = "--clear-groups", bool waitsForReply = true)
     {
         Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, to be somebody else");
-        var start = new ProcessStartInfo("setpriv", ["--reuid=64123", "--regid=64123", groups, "perl", "-e", Client, place, command, stays ? "1" : ""])
+        var start = new ProcessStartInfo("setpriv", ["--reuid=64123", "--regid=64123", groups, "perl", "-e", Client, endpoint, command, waitsForReply ? "1" : ""])
         {
             RedirectStandardOutput = true,
         };
         using var client = Process.Start(start)!;
-        var answer = client.StandardOutput.ReadToEnd();
+        var reply = client.StandardOutput.ReadToEnd();
         client.WaitForExit();
         Assert.Equal(0, client.ExitCode);
-        return answer;
+        return reply;
     }
 }

@@ -10,11 +10,11 @@ namespace HaActors.Host.Tests.Management;
 
 public sealed class PalettesTests : IDisposable
 {
-    private static readonly TimeSpan Generous = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ActorSystem _system = ActorSystem.Create("palette-test");
 
-    public void Dispose() => _system.Terminate().Wait(Generous);
+    public void Dispose() => _system.Terminate().Wait(TestTimeout);
 
     [Theory]
     [InlineData("name")]
@@ -41,7 +41,7 @@ public sealed class PalettesTests : IDisposable
         Assert.All(Palettes.All, command => Assert.Distinct(command.Arguments.SelectMany(argument => argument.Switches)));
 
     [Fact]
-    public async Task Wrong_value_is_an_error_with_the_rule()
+    public async Task Invalid_value_is_rejected_with_an_explanation()
     {
         var response = await RunAsync("node", "show", "-o", "yaml");
         Assert.False(response.Ok);
@@ -91,7 +91,7 @@ public sealed class PalettesTests : IDisposable
     [InlineData("vip", "plan", "-lose, -drain and -join: must be one of them at a time", "-lose", "h1", "-join", "h2")]
     [InlineData("events", "tail", "-last 0: must be a whole number, 1-2000", "-last", "0")]
     [InlineData("events", "tail", "-follow maybe: must be yes or no", "-follow", "maybe")]
-    public async Task Wrong_command_is_refused_with_the_rule(string palette, string command, string rule, params string[] switches)
+    public async Task Invalid_command_is_rejected_with_an_explanation(string palette, string command, string rule, params string[] switches)
     {
         var response = await RunAsync(palette, command, switches);
         Assert.False(response.Ok);
@@ -108,47 +108,47 @@ public sealed class PalettesTests : IDisposable
     [InlineData("node", "undrain", "h2", "done, by pbm", "-node", "h2")]
     [InlineData("ban", "add", "ban", "set for 1h, by pbm", "-network", "192.0.2.1")]
     [InlineData("ban", "remove", "ban", "lifted, by pbm", "-network", "192.0.2.1")]
-    public async Task Order_is_an_event_once(string palette, string command, string subject, string text, params string[] switches)
+    public async Task Command_is_logged_as_exactly_one_event(string palette, string command, string subject, string text, params string[] switches)
     {
-        var book = new LiveGuardian.Book();
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(book))), Generous, Reading.Reloader());
+        var state = new LiveGuardian.SharedState();
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(state))), TestTimeout, TestConfig.Reloader());
         Assert.Equal("done", (await RunAsync(console, palette, command, switches)).Text);
-        // The node hears it after whatever the first order led to.
+        // The node receives this command after every message that the first one caused.
         await console.ReleaseVipAsync("web");
 
-        object? Told() => book.Told.TryTake(out var told, Generous) ? told : null;
-        Assert.IsAssignableFrom<INodeQuery>(Told());
-        Assert.Equal(new EventMessages.Ordered(subject, text), Told());
-        Assert.IsType<AdminMessages.ReleaseVip>(Told());
+        object? NextReceived() => state.Received.TryTake(out var message, TestTimeout) ? message : null;
+        Assert.IsAssignableFrom<INodeQuery>(NextReceived());
+        Assert.Equal(new EventMessages.CommandExecuted(subject, text), NextReceived());
+        Assert.IsType<AdminMessages.ReleaseVip>(NextReceived());
     }
 
     [Fact]
-    public async Task Drain_that_waits_shows_what_is_left_and_gives_up_in_time()
+    public async Task Drain_with_wait_reports_progress_and_times_out()
     {
-        var said = new List<string>();
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), Generous, Reading.Reloader());
-        var result = await console.DrainAsync("h1", "yes", "1ms", said.Add, CancellationToken.None);
-        Assert.Equal(["h1 drained", "h1: 1 VIPs, 0 connections left"], said);
+        var output = new List<string>();
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
+        var result = await console.DrainAsync("h1", "yes", "1ms", output.Add, CancellationToken.None);
+        Assert.Equal(["h1 drained", "h1: 1 VIPs, 0 connections left"], output);
         Assert.Equal(new CommandResult(false, "h1: 1 VIPs, 0 connections left after 1ms; the node stays drained"), result);
     }
 
     [Fact]
-    public async Task Events_that_are_followed_end_with_the_client()
+    public async Task Following_events_stops_when_the_client_disconnects()
     {
         using var gone = new CancellationTokenSource();
-        var said = new List<string>();
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), Generous, Reading.Reloader());
+        var output = new List<string>();
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
         var result = await console.EventsAsync("50", "", "yes", "table", line =>
         {
-            said.Add(line);
+            output.Add(line);
             gone.Cancel();
         }, gone.Token);
         Assert.Equal(new CommandResult(false, "nobody waits for the answer any longer"), result);
-        Assert.Equal("2026-01-01T00:00:00.000Z  h1  vip  web  backup to master  12.5", Assert.Single(said));
+        Assert.Equal("2026-01-01T00:00:00.000Z  h1  vip  web  backup to master  12.5", Assert.Single(output));
     }
 
     private Task<CommandResult> RunAsync(string palette, string command, params string[] switches) =>
-        RunAsync(new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), Generous, Reading.Reloader()), palette, command, switches);
+        RunAsync(new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader()), palette, command, switches);
 
     private Task<CommandResult> RunAsync(NodeConsole console, string palette, string command, string[] switches)
     {

@@ -5,7 +5,7 @@ using PbmStatus = HaActors.Pbm.ExitStatus;
 
 namespace HaActors.Host.Tests.Management;
 
-/// <summary>The palette "cluster" on a cluster of one.</summary>
+/// <summary>The "cluster" palette on a single-node cluster.</summary>
 public sealed class PbmClusterTests
 {
     private const string Config = """
@@ -52,7 +52,7 @@ public sealed class PbmClusterTests
     [InlineData("show", "-o", "xml", "table or json")]
     [InlineData("leave", "-a", "nonsense", "'nonsense'")]
     [InlineData("down", "-a", "akka.tcp://pbm-test@127.0.0.1:1", "the members are: akka.tcp://pbm-test@127.0.0.1:")]
-    public async Task Bad_value_fails_and_says_what_would_be_right(string command, string @switch, string value, string expected)
+    public async Task Invalid_value_fails_with_a_hint(string command, string @switch, string value, string expected)
     {
         await using var node = await StartAsync();
         var result = await node.PbmAsync("cluster", command, @switch, value);

@@ -14,7 +14,7 @@ public sealed class PbmCommandTests : IAsyncLifetime
     public async Task DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
-    public async Task Command_prints_its_answer_and_ends_with_0() =>
+    public async Task Command_prints_its_output_and_exits_with_0() =>
         Assert.Equal(new PbmResult(PbmStatus.Success, "hello world\n", ""), await _node.PbmAsync("test", "echo", "-m", "hello world"));
 
     [Fact]
@@ -22,10 +22,10 @@ public sealed class PbmCommandTests : IAsyncLifetime
         Assert.Equal("-c!\n", (await _node.PbmAsync("test", "echo", "-M", "-c", "-s", "!")).Output);
 
     [Fact]
-    public async Task Pieces_are_printed_in_order() => Assert.Equal("1\n2\n3\n", (await _node.PbmAsync("test", "count")).Output);
+    public async Task Progress_output_is_printed_in_order() => Assert.Equal("1\n2\n3\n", (await _node.PbmAsync("test", "count")).Output);
 
     [Fact]
-    public async Task Failure_is_printed_on_standard_error_and_ends_with_1() =>
+    public async Task Failure_is_printed_on_stderr_and_exits_with_1() =>
         Assert.Equal(new PbmResult(PbmStatus.Failed, "", "no luck\n"), await _node.PbmAsync("test", "fail"));
 
     [Theory]
@@ -49,9 +49,9 @@ public sealed class PbmCommandTests : IAsyncLifetime
     [InlineData(new[] { "test" }, new[] { "echo", "count" })]
     [InlineData(new[] { "nope" }, new[] { "'nope'", "test" })]
     [InlineData(new[] { "help", "test", "nope" }, new[] { "'nope'", "echo" })]
-    public async Task Wrong_usage_ends_with_2_and_says_what_would_be_right(string[] words, string[] expected)
+    public async Task Wrong_usage_exits_with_2_and_a_hint(string[] args, string[] expected)
     {
-        var result = await _node.PbmAsync(words);
+        var result = await _node.PbmAsync(args);
         Assert.Equal(PbmStatus.Usage, result.Status);
         Assert.Equal("", result.Output);
         Assert.All(expected, text => Assert.Contains(text, result.Error));
@@ -86,7 +86,7 @@ public sealed class PbmCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Node_that_does_not_listen_ends_with_3()
+    public async Task Unreachable_node_exits_with_3()
     {
         using var error = new StringWriter();
         var address = $"127.0.0.1:{TestPorts.Next()}";

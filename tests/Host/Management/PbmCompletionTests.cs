@@ -3,7 +3,7 @@ using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Tests.Management;
 
-/// <summary>What the prompt of pbm proposes.</summary>
+/// <summary>Tab completion at the pbm prompt.</summary>
 public sealed class PbmCompletionTests
 {
     private static readonly ArgumentHelp Output = new("output", "", ["-o", "-O"], false, false, ["table", "json"]);
@@ -30,21 +30,21 @@ public sealed class PbmCompletionTests
     [InlineData("help vip m", "move")]
     [InlineData("nope ", "")]
     [InlineData("vip nope -", "")]
-    public async Task Line_may_go_on_with(string line, string expected) => Assert.Equal(expected, string.Join(' ', await Find(line)));
+    public async Task Completion_lists_the_valid_continuations(string line, string expected) => Assert.Equal(expected, string.Join(' ', await Find(line)));
 
     [Theory]
     [InlineData("v", "vip ")]
     [InlineData("h", "he")]
     [InlineData("vip mo", "vip move ")]
     [InlineData("nope ", "nope ")]
-    public async Task Line_grows_as_far_as_all_proposals_agree(string line, string expected) =>
+    public async Task Line_is_extended_to_the_common_prefix(string line, string expected) =>
         Assert.Equal(expected, Completion.Apply(line, await Find(line)));
 
     [Theory]
     [InlineData("  vip  move ", "vip|move")]
     [InlineData("say \"two words\" \"\"", "say|two words|")]
     [InlineData("say pre\"fix ed\"", "say|prefix ed")]
-    public void Line_splits_at_blanks_outside_quotes(string line, string expected) =>
+    public void Line_splits_at_spaces_outside_quotes(string line, string expected) =>
         Assert.Equal(expected, string.Join('|', Prompt.Split(line)));
 
     private static Task<IReadOnlyList<string>> Find(string line) =>

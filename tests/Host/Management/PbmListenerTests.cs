@@ -4,12 +4,12 @@ using PbmStatus = HaActors.Pbm.ExitStatus;
 
 namespace HaActors.Host.Tests.Management;
 
-/// <summary>What the listener does with clients that are not pbm, too many, or gone.</summary>
+/// <summary>How the listener handles malformed input, too many clients and disconnects.</summary>
 public sealed class PbmListenerTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
-    public static TheoryData<byte[]> Nonsense => new()
+    public static TheoryData<byte[]> MalformedInput => new()
     {
         new byte[] { 0xff, 0xff, 0xff, 0xff },
         new byte[] { 0x00, 0x10, 0x00, 0x00 },
@@ -25,12 +25,12 @@ public sealed class PbmListenerTests
     };
 
     [Theory]
-    [MemberData(nameof(Nonsense))]
-    public async Task Client_that_sends_nonsense_is_disconnected_and_the_next_is_served(byte[] nonsense)
+    [MemberData(nameof(MalformedInput))]
+    public async Task Client_that_sends_malformed_input_is_disconnected_and_the_next_is_served(byte[] input)
     {
         await using var node = PbmNode.Start(TestPalette.Commands());
         using var client = await node.ConnectAsync();
-        await client.SendAsync(nonsense);
+        await client.SendAsync(input);
         await ReadToEndAsync(client);
         Assert.Equal(PbmStatus.Success, (await node.PbmAsync("test", "count")).Status);
     }
@@ -57,11 +57,11 @@ public sealed class PbmListenerTests
             Assert.False(left.Task.IsCompleted);
         }
 
-        await left.Task.WaitAsync(Patience);
+        await left.Task.WaitAsync(TestTimeout);
     }
 
     [Fact]
-    public async Task Client_beyond_the_limit_is_told_and_served_once_another_has_left()
+    public async Task Client_beyond_the_limit_is_rejected_until_another_disconnects()
     {
         await using var node = PbmNode.Start(TestPalette.Commands());
         var clients = new List<Socket>();
@@ -84,7 +84,7 @@ public sealed class PbmListenerTests
     }
 
     [Fact]
-    public async Task Silent_clients_and_those_that_were_answered_give_way_to_others()
+    public async Task Idle_clients_are_evicted_for_new_ones()
     {
         await using var node = PbmNode.Start(TestPalette.Commands());
         var clients = new List<Socket>();
@@ -102,7 +102,7 @@ public sealed class PbmListenerTests
     }
 
     [Fact]
-    public async Task Address_in_use_fails_the_start_with_a_sentence()
+    public async Task Address_in_use_fails_the_start_with_a_clear_message()
     {
         await using var node = PbmNode.Start(TestPalette.Commands());
         var failure = Assert.Throws<IOException>(() => new PbmServer(node.Settings, []));
@@ -127,10 +127,10 @@ public sealed class PbmListenerTests
 
     private static byte[] Frame(string json) => [0, 0, (byte)(json.Length >> 8), (byte)json.Length, .. System.Text.Encoding.ASCII.GetBytes(json)];
 
-    /// <summary>Everything until the other side closes or resets.</summary>
+    /// <summary>Reads until the peer closes or resets the connection.</summary>
     private static async Task<string> ReadToEndAsync(Socket socket)
     {
-        using var limit = new CancellationTokenSource(Patience);
+        using var limit = new CancellationTokenSource(TestTimeout);
         var received = new List<byte>();
         var buffer = new byte[4096];
         try

@@ -11,7 +11,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Management;
 
-/// <summary>A management server with an actor system, and pbm to use it.</summary>
+/// <summary>A management server with an actor system, and helpers that run pbm against it.</summary>
 internal sealed class PbmNode(ActorSystem system, PbmSettings settings, PbmServer server) : IAsyncDisposable
 {
     public ActorSystem System => system;
@@ -29,22 +29,22 @@ internal sealed class PbmNode(ActorSystem system, PbmSettings settings, PbmServe
         settings = settings with { Endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next()) };
         var system = ActorSystem.Create("pbm-test", ConfigurationFactory.ParseString($"akka.loglevel = WARNING\n{akka}"));
         var server = new PbmServer(settings, commands);
-        server.Serve(new ManagedNode(new NodeConsole(system.DeadLetters, TimeSpan.FromSeconds(1), Reading.Reloader()), system));
+        server.Serve(new ManagedNode(new NodeConsole(system.DeadLetters, TimeSpan.FromSeconds(1), TestConfig.Reloader()), system));
         return new PbmNode(system, settings, server);
     }
 
-    public Task<PbmResult> PbmAsync(params string[] words) => PbmWithInputAsync("", words);
+    public Task<PbmResult> PbmAsync(params string[] args) => PbmWithInputAsync("", args);
 
-    public Task<PbmResult> PbmWithInputAsync(string input, params string[] words) => RunAsync(input, [Address, .. words]);
+    public Task<PbmResult> PbmWithInputAsync(string input, params string[] args) => RunAsync(input, [Address, .. args]);
 
     /// <summary>Runs a command through a socket file or another address.</summary>
-    public static Task<PbmResult> PbmAtAsync(string file, params string[] words) => RunAsync("", [file, .. words]);
+    public static Task<PbmResult> PbmAtAsync(string file, params string[] args) => RunAsync("", [file, .. args]);
 
-    private static async Task<PbmResult> RunAsync(string input, string[] words)
+    private static async Task<PbmResult> RunAsync(string input, string[] args)
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
-        var status = await PbmClient.RunAsync(words, new StringReader(input), output, error).WaitAsync(TimeSpan.FromSeconds(60));
+        var status = await PbmClient.RunAsync(args, new StringReader(input), output, error).WaitAsync(TimeSpan.FromSeconds(60));
         return new PbmResult(status, output.ToString(), error.ToString());
     }
 

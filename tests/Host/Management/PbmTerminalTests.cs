@@ -2,7 +2,7 @@ using HaActors.Pbm.Terminal;
 
 namespace HaActors.Host.Tests.Management;
 
-/// <summary>How pbm shows on a terminal what a node answers.</summary>
+/// <summary>How pbm renders a node's replies on a terminal.</summary>
 public sealed class PbmTerminalTests
 {
     private const string Vips = """
@@ -14,7 +14,7 @@ public sealed class PbmTerminalTests
     private static readonly DateTimeOffset Now = DateTimeOffset.Parse("2026-01-02T03:04:05Z");
 
     [Fact]
-    public void Table_that_is_too_wide_breaks_its_cells_between_words() => Assert.Equal(
+    public void Table_that_is_too_wide_wraps_its_cells_between_words() => Assert.Equal(
         """
         name  addresses         owner  state   since  cause
         web   10.77.0.101/24    h1     master  4 min  the node that had it
@@ -27,7 +27,7 @@ public sealed class PbmTerminalTests
     public void Table_that_fits_keeps_every_column() => Assert.Contains("link", Fit(140).Split('\n')[0]);
 
     [Fact]
-    public void Columns_that_find_no_room_are_named()
+    public void Omitted_columns_are_listed()
     {
         var text = Fit(40);
         Assert.EndsWith("Left out: since, cause. -o json has them.", text);
@@ -39,7 +39,7 @@ public sealed class PbmTerminalTests
     [InlineData("two  words\nand a line")]
     [InlineData("[\n  {}\n]")]
     [InlineData("name  state\nlonger than its column  up")]
-    public void Other_answers_stay_as_they_are(string answer) => Assert.Equal(answer, new Screen(20, 24, true).Show(answer));
+    public void Replies_that_are_not_tables_are_unchanged(string reply) => Assert.Equal(reply, new Screen(20, 24, true).Show(reply));
 
     [Fact]
     public void States_have_colours_where_the_terminal_has_them()
@@ -55,7 +55,7 @@ public sealed class PbmTerminalTests
     [InlineData("2026-01-01T23:00:00Z", "4 h")]
     [InlineData("2025-12-25T03:04:05Z", "8 days")]
     [InlineData("-", "-")]
-    public void Time_is_told_by_its_age(string time, string age) => Assert.Equal(age, TableLayout.Age(time, Now));
+    public void Timestamp_is_shown_as_an_age(string time, string age) => Assert.Equal(age, TableLayout.Age(time, Now));
 
     private static string Fit(int width) => TableLayout.Fit(TextTable.Read(Vips)!, new Screen(width, 24, false), Now);
 }

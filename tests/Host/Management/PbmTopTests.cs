@@ -12,29 +12,29 @@ public sealed class PbmTopTests
     private readonly TopState _state = new();
 
     [Fact]
-    public void Sessions_a_second_are_counted_between_two_looks()
+    public void Session_rate_is_computed_between_two_polls()
     {
-        _state.Take([Server("s1", 100), Server("s2", 7)], Start);
-        _state.Take([Server("s1", 150), Server("s2", 7)], Start.AddSeconds(2));
+        _state.Update([Server("s1", 100), Server("s2", 7)], Start);
+        _state.Update([Server("s1", 150), Server("s2", 7)], Start.AddSeconds(2));
         Assert.Equal(["app s1 25.0 150", "app s2 0.0 7"], Rows(2).Select(row => string.Join(' ', row[0], row[1], row[^2], row[^1])));
     }
 
     [Fact]
-    public void Mark_stays_on_its_row_while_others_come()
+    public void Selection_stays_on_its_row_when_rows_are_added()
     {
-        _state.Take([Server("s1", 0), Server("s2", 0)], Start);
+        _state.Update([Server("s1", 0), Server("s2", 0)], Start);
         Press(ConsoleKey.DownArrow);
-        _state.Take([Server("s0", 0), Server("s1", 0), Server("s2", 0)], Start);
-        Assert.Equal("s2", _state.ChosenRow!["server"]);
+        _state.Update([Server("s0", 0), Server("s1", 0), Server("s2", 0)], Start);
+        Assert.Equal("s2", _state.SelectedRow!["server"]);
         Press(ConsoleKey.End);
         Press(ConsoleKey.DownArrow);
-        Assert.Equal("s2", _state.ChosenRow!["server"]);
+        Assert.Equal("s2", _state.SelectedRow!["server"]);
     }
 
     [Fact]
-    public void Long_list_scrolls_with_the_mark_and_fits_the_screen()
+    public void Long_list_scrolls_with_the_selection_and_fits_the_screen()
     {
-        _state.Take([.. Enumerable.Range(0, 100).Select(i => Server($"s{i}", i))], Start);
+        _state.Update([.. Enumerable.Range(0, 100).Select(i => Server($"s{i}", i))], Start);
         Press(ConsoleKey.End);
         var lines = _state.Lines(Plain);
         Assert.Equal(Plain.Height, lines.Count);
@@ -51,19 +51,19 @@ public sealed class PbmTopTests
     [InlineData(ConsoleKey.F9, "-state ready")]
     [InlineData(ConsoleKey.F10, "-state maint")]
     [InlineData(ConsoleKey.D, "-state drain")]
-    public void Keys_order_what_they_do_in_HATop(ConsoleKey key, string change)
+    public void Keys_issue_the_same_commands_as_in_HATop(ConsoleKey key, string change)
     {
-        _state.Take([Server("s1", 0)], Start);
-        Assert.Equal($"lb set-server -backend app -server s1 {change}", string.Join(' ', TopKeys.OrderOf(_state, Key(key))));
+        _state.Update([Server("s1", 0)], Start);
+        Assert.Equal($"lb set-server -backend app -server s1 {change}", string.Join(' ', TopKeys.CommandFor(_state, Key(key))));
     }
 
     [Fact]
-    public void Keys_for_servers_do_nothing_elsewhere()
+    public void Server_keys_do_nothing_in_other_views()
     {
-        Assert.True(TopKeys.Move(_state, new ConsoleKeyInfo('2', ConsoleKey.D2, false, false, false), 10));
-        _state.Take([new Dictionary<string, string> { ["name"] = "web", ["owner"] = "h1" }], Start);
+        Assert.True(TopKeys.TryNavigate(_state, new ConsoleKeyInfo('2', ConsoleKey.D2, false, false, false), 10));
+        _state.Update([new Dictionary<string, string> { ["name"] = "web", ["owner"] = "h1" }], Start);
         Assert.Equal("Addresses", _state.View.Title);
-        Assert.Empty(TopKeys.OrderOf(_state, Key(ConsoleKey.F10)));
+        Assert.Empty(TopKeys.CommandFor(_state, Key(ConsoleKey.F10)));
         Assert.Equal(["web", "h1"], Rows(1).Single()[..2]);
     }
 
@@ -78,7 +78,7 @@ public sealed class PbmTopTests
 
     private static ConsoleKeyInfo Key(ConsoleKey key) => new('\0', key, false, false, false);
 
-    private void Press(ConsoleKey key) => Assert.True(TopKeys.Move(_state, Key(key), 10));
+    private void Press(ConsoleKey key) => Assert.True(TopKeys.TryNavigate(_state, Key(key), 10));
 
     private IEnumerable<string[]> Rows(int count) =>
         _state.Lines(Plain).Skip(4).Take(count).Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));

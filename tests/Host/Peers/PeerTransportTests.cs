@@ -8,15 +8,15 @@ using HaActors.Host.Peers;
 
 namespace HaActors.Host.Tests.Peers;
 
-/// <summary>Two actor systems that talk over loopback by the transport of a node.</summary>
+/// <summary>Two actor systems that communicate over loopback through the node transport.</summary>
 public sealed class PeerTransportTests : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
 
     private readonly List<ActorSystem> _systems = [];
 
     [Fact]
-    public async Task Nodes_that_begin_at_once_hear_each_other()
+    public async Task Nodes_that_connect_simultaneously_reach_each_other()
     {
         for (var i = 0; i < 20; i++)
         {
@@ -37,7 +37,7 @@ public sealed class PeerTransportTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Node_goes_on_after_it_came_to_one_with_another_key()
+    public async Task Node_keeps_working_after_contacting_a_peer_with_another_key()
     {
         var (a, b, other) = (Start(Key()), Start(Key()), Start(Key('B')));
         await Assert.ThrowsAsync<AskTimeoutException>(() => Echo(a, other).Ask<string>("?", TimeSpan.FromSeconds(1)));
@@ -45,13 +45,13 @@ public sealed class PeerTransportTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Silent_machine_has_few_connections_and_a_peer_gets_in()
+    public async Task Pending_handshakes_are_limited_per_address_and_a_peer_can_still_connect()
     {
         var node = Start(Key());
         var clients = new List<Socket>();
         try
         {
-            for (var i = 0; i < SilentVisitors<object>.MostOfOne * 10; i++)
+            for (var i = 0; i < PendingHandshakes<object>.MaxPerAddress * 10; i++)
             {
                 clients.Add(new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
                 clients[^1].Bind(new IPEndPoint(IPAddress.Parse("127.0.0.2"), 0));
@@ -59,7 +59,7 @@ public sealed class PeerTransportTests : IAsyncDisposable
             }
 
             Assert.True(
-                SpinWait.SpinUntil(() => clients.Count(IsOpen) == SilentVisitors<object>.MostOfOne, Patience),
+                SpinWait.SpinUntil(() => clients.Count(IsOpen) == PendingHandshakes<object>.MaxPerAddress, TestTimeout),
                 $"{clients.Count(IsOpen)} are open");
             await AskAsync(Start(Key()), node, "here");
         }
@@ -70,62 +70,62 @@ public sealed class PeerTransportTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Stranger_that_speaks_during_the_end_does_not_disturb_it()
+    public async Task Data_from_an_unauthenticated_peer_does_not_disturb_shutdown()
     {
-        var (transport, visit, port) = await ListenAsync(Start(identity: null));
-        using var stranger = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        await stranger.ConnectAsync(IPAddress.Loopback, port);
-        (await visit.Begun.Task.WaitAsync(Patience)).ReadHandlerSource.SetResult(new Visit());
+        var (transport, listener, port) = await ListenAsync(Start(identity: null));
+        using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await client.ConnectAsync(IPAddress.Loopback, port);
+        (await listener.Associated.Task.WaitAsync(TestTimeout)).ReadHandlerSource.SetResult(new InboundListener());
 
         var end = transport.Shutdown();
-        await stranger.SendAsync("GET / HTTP/1.1\r\n\r\n"u8.ToArray());
+        await client.SendAsync("GET / HTTP/1.1\r\n\r\n"u8.ToArray());
 
-        Assert.True(await end.WaitAsync(Patience));
+        Assert.True(await end.WaitAsync(TestTimeout));
     }
 
-    /// <summary>As the kernel ends the connections of a killed process.</summary>
+    /// <summary>Closes the connection as the kernel does for a killed process.</summary>
     [Fact]
-    public async Task Peer_that_ends_without_a_goodbye_is_told_of_at_once()
+    public async Task Peer_that_disconnects_abruptly_is_reported_immediately()
     {
         var lost = new TaskCompletionSource<IPAddress>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var (transport, visit, port) = await ListenAsync(Start(identity: null, new LostPeers(lost.SetResult)));
+        var (transport, listener, port) = await ListenAsync(Start(identity: null, new PeerLossNotifier(lost.SetResult)));
         using var peer = new TcpClient();
         await peer.ConnectAsync(IPAddress.Loopback, port);
-        (await visit.Begun.Task.WaitAsync(Patience)).ReadHandlerSource.SetResult(visit);
+        (await listener.Associated.Task.WaitAsync(TestTimeout)).ReadHandlerSource.SetResult(listener);
 
         byte[] heartbeat = [4, 0, 0, 0, 0x12, 2, 0x08, 3];
         await peer.GetStream().WriteAsync(heartbeat);
         peer.Close();
 
-        Assert.Equal(IPAddress.Loopback, await lost.Task.WaitAsync(Patience));
+        Assert.Equal(IPAddress.Loopback, await lost.Task.WaitAsync(TestTimeout));
         await transport.Shutdown();
     }
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_systems.Select(system => system.Terminate()));
 
-    /// <summary>A transport with nobody behind it who answers.</summary>
-    private static async Task<(PeerTransport Transport, Visit Visit, int Port)> ListenAsync(ActorSystem system)
+    /// <summary>Starts a transport with no Akka remoting on top, so nothing replies.</summary>
+    private static async Task<(PeerTransport Transport, InboundListener Visit, int Port)> ListenAsync(ActorSystem system)
     {
         var transport = new PeerTransport(system, ConfigurationFactory.ParseString("hostname = \"127.0.0.1\", port = 0, maximum-frame-size = 1000b"));
         var (address, akka) = await transport.Listen();
-        var visit = new Visit();
-        akka.SetResult(visit);
-        return (transport, visit, address.Port!.Value);
+        var listener = new InboundListener();
+        akka.SetResult(listener);
+        return (transport, listener, address.Port!.Value);
     }
 
     private static bool IsOpen(Socket client) => !client.Poll(0, SelectMode.SelectRead);
 
     private static async Task AskAsync(ActorSystem from, ActorSystem to, string text) =>
-        Assert.Equal(text, await Echo(from, to).Ask<string>(text, Patience));
+        Assert.Equal(text, await Echo(from, to).Ask<string>(text, TestTimeout));
 
     private static ActorSelection Echo(ActorSystem from, ActorSystem to) => from.ActorSelection(new RootActorPath(AddressOf(to)) / "user" / "echo");
 
     private static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
 
     private static PeerIdentity Key(char secret = 'A') =>
-        ClusterKey.Parse("test", $"haactors-cluster-key-1:{new string(secret, 42)}A")!.Open();
+        ClusterKey.Parse("test", $"haactors-cluster-key-1:{new string(secret, 42)}A")!.CreateIdentity();
 
-    private ActorSystem Start(PeerIdentity? identity, LostPeers? lost = null)
+    private ActorSystem Start(PeerIdentity? identity, PeerLossNotifier? lost = null)
     {
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString("""
             akka {
@@ -138,21 +138,21 @@ public sealed class PeerTransportTests : IAsyncDisposable
             """)));
         setup = identity is null ? setup : setup.And(identity);
         var system = ActorSystem.Create("ha", lost is null ? setup : setup.And(lost));
-        system.ActorOf(Props.Create(() => new Echoing()), "echo");
+        system.ActorOf(Props.Create(() => new EchoActor()), "echo");
         _systems.Add(system);
         return system;
     }
 
-    private sealed class Echoing : ReceiveActor
+    private sealed class EchoActor : ReceiveActor
     {
-        public Echoing() => ReceiveAny(message => Sender.Tell(message));
+        public EchoActor() => ReceiveAny(message => Sender.Tell(message));
     }
 
-    private sealed class Visit : IAssociationEventListener, IHandleEventListener
+    private sealed class InboundListener : IAssociationEventListener, IHandleEventListener
     {
-        public TaskCompletionSource<AssociationHandle> Begun { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<AssociationHandle> Associated { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public void Notify(IAssociationEvent ev) => Begun.SetResult(((InboundAssociation)ev).Association);
+        public void Notify(IAssociationEvent ev) => Associated.SetResult(((InboundAssociation)ev).Association);
 
         public void Notify(IHandleEvent ev)
         {

@@ -7,11 +7,11 @@ namespace HaActors.Lab.Tests.Engine;
 /// <summary>Three real node processes without VIPs, each in a namespace.</summary>
 internal sealed class ClusterUnderTest : IDisposable
 {
-    /// <summary>What a node logs when the cluster has removed it, whoever decided that.</summary>
-    private const string RemovedSentence = "this node is out of the cluster";
+    /// <summary>The text that a node logs when it is removed from the cluster, regardless of which node decided it.</summary>
+    private const string RemovedLogText = "this node is out of the cluster";
 
-    /// <summary>For everything that has a bound of seconds; long, because the machine may be busy.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    /// <summary>The timeout for operations that normally take seconds. It is long because the machine may be busy.</summary>
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
 
     private readonly IDisposable _network;
 
@@ -20,12 +20,12 @@ internal sealed class ClusterUnderTest : IDisposable
     /// <summary>h1, h2, h3; h1 is the first seed.</summary>
     public LabNode[] Nodes { get; }
 
-    /// <summary>A host beside the cluster, with nothing running.</summary>
+    /// <summary>A host on the cluster's network that runs nothing.</summary>
     public static (string Name, string Address) Bystander => ("x", "10.77.0.14");
 
-    /// <summary>Starts it; returns when every node sees three members up.</summary>
+    /// <summary>Starts the cluster and returns when every node sees three members up.</summary>
     /// <param name="timing">Keys of ha.cluster that differ from the defaults.</param>
-    /// <param name="own">More lines for a node's own file.</param>
+    /// <param name="own">Additional lines for a node's own configuration file.</param>
     public static ClusterUnderTest Start(string timing = "", Func<LabNode, string>? own = null)
     {
         PacketLoss.Require();
@@ -52,8 +52,8 @@ internal sealed class ClusterUnderTest : IDisposable
         }
     }
 
-    /// <summary>Waits until each of these nodes sees so many members up, reachable, and nothing else.</summary>
-    /// <returns>How long it took.</returns>
+    /// <summary>Waits until each node sees exactly the given number of members, all up and reachable.</summary>
+    /// <returns>The time waited.</returns>
     public TimeSpan AwaitMembers(IReadOnlyCollection<LabNode> nodes, int up) =>
         Await(
             () => nodes.All(node => Statuses(node) is var seen && seen.Count == up && seen.All(status => status == "up")),
@@ -62,11 +62,11 @@ internal sealed class ClusterUnderTest : IDisposable
     /// <summary>Waits until the cluster has removed the node.</summary>
     public TimeSpan AwaitRemoved(LabNode node) => Await(() => WasRemoved(node), $"{node.Name} is removed");
 
-    /// <summary>Waits until the node sees that many members of which one or more cannot be reached.</summary>
+    /// <summary>Waits until the node sees at least one unreachable member.</summary>
     public TimeSpan AwaitUnreachable(LabNode node) => Await(() => Statuses(node).Contains("unreachable"), $"{node.Name} misses somebody");
 
     /// <summary>Whether the cluster has removed the node since it was first started.</summary>
-    public static bool WasRemoved(LabNode node) => File.ReadAllText(node.Log).Contains(RemovedSentence, StringComparison.Ordinal);
+    public static bool WasRemoved(LabNode node) => File.ReadAllText(node.Log).Contains(RemovedLogText, StringComparison.Ordinal);
 
     public void Dispose()
     {
@@ -77,19 +77,19 @@ internal sealed class ClusterUnderTest : IDisposable
 
     private static List<string> Statuses(LabNode node) => [.. LabSite.Members(node).Select(row => row["status"])];
 
-    private TimeSpan Await(Func<bool> condition, string claim)
+    private TimeSpan Await(Func<bool> condition, string description)
     {
         var start = Stopwatch.GetTimestamp();
         while (!condition())
         {
-            if (Stopwatch.GetElapsedTime(start) > Patience)
-                throw new TimeoutException($"not within {Patience.TotalSeconds:0} s: {claim}{Environment.NewLine}{string.Join(Environment.NewLine, Nodes.SelectMany(Account))}");
+            if (Stopwatch.GetElapsedTime(start) > WaitTimeout)
+                throw new TimeoutException($"not within {WaitTimeout.TotalSeconds:0} s: {description}{Environment.NewLine}{string.Join(Environment.NewLine, Nodes.SelectMany(Diagnostics))}");
             Thread.Sleep(50);
         }
 
         return Stopwatch.GetElapsedTime(start);
     }
 
-    private static IEnumerable<string> Account(LabNode node) =>
+    private static IEnumerable<string> Diagnostics(LabNode node) =>
         File.ReadLines(node.Log).TakeLast(20).Prepend($"sees {string.Join(' ', Statuses(node))}").Select(line => $"{node.Name}: {line}");
 }

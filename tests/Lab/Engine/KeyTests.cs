@@ -2,25 +2,25 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Engine;
 
-/// <summary>A cluster with a key of its own, as the documented command makes it.</summary>
+/// <summary>Tests a cluster whose key was generated with the documented command.</summary>
 public sealed class KeyTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
-    public void Machine_that_only_knows_the_clusters_name_stays_outside()
+    public void Node_without_the_cluster_key_is_rejected()
     {
-        using var cluster = ClusterUnderTest.Start(own: _ => Named(Key("own.key")));
+        using var cluster = ClusterUnderTest.Start(own: _ => KeySetting(Key("own.key")));
         var (name, address) = ClusterUnderTest.Bystander;
-        using var stranger = new LabNode(name, address, Programs.Folder);
-        AssertTurnedAway(cluster, stranger, "", "it speaks no TLS");
-        AssertTurnedAway(cluster, stranger, Named(Key("foreign.key")), "its certificate is not of the cluster's key");
+        using var outsider = new LabNode(name, address, Programs.Folder);
+        AssertRejected(cluster, outsider, "", "it speaks no TLS");
+        AssertRejected(cluster, outsider, KeySetting(Key("foreign.key")), "its certificate is not of the cluster's key");
 
-        // The same machine with a copy of the key is one of them.
-        stranger.WriteConfig(Programs.SharedConfig, Named(Key("own.key")));
-        stranger.Start();
+        // With a copy of the key, the same machine joins.
+        outsider.WriteConfig(Programs.SharedConfig, KeySetting(Key("own.key")));
+        outsider.Start();
         cluster.AwaitMembers(cluster.Nodes, up: 4);
-        stranger.Kill();
+        outsider.Kill();
         foreach (var node in cluster.Nodes)
             Until(() => File.ReadAllText(node.Log), $"{name} has joined the cluster from {address}:4053");
         Until(Events, $"joined from {address}:4053");
@@ -29,28 +29,28 @@ public sealed class KeyTests
         string Events() => cluster.Nodes[1].Pbm("events", "tail").Output;
     }
 
-    /// <summary>Logs and events come a moment after what they tell of.</summary>
-    private static void Until(Func<string> told, string text) =>
-        LabFixture.Until(() => told().Contains(text, StringComparison.Ordinal), Patience, text);
+    /// <summary>Waits for a text, because logs and events appear shortly after the change that they report.</summary>
+    private static void Until(Func<string> readText, string text) =>
+        LabFixture.Until(() => readText().Contains(text, StringComparison.Ordinal), WaitTimeout, text);
 
-    private static void AssertTurnedAway(ClusterUnderTest cluster, LabNode stranger, string own, string cause)
+    private static void AssertRejected(ClusterUnderTest cluster, LabNode outsider, string own, string cause)
     {
-        stranger.WriteConfig(Programs.SharedConfig, $"ha.node.weight = 1000\n{own}");
-        stranger.Start();
+        outsider.WriteConfig(Programs.SharedConfig, $"ha.node.weight = 1000\n{own}");
+        outsider.Start();
         try
         {
             Assert.True(
-                SpinWait.SpinUntil(() => File.ReadAllText(cluster.Nodes[0].Log).Contains($"{stranger.Address} closed: {cause}", StringComparison.Ordinal), Patience),
+                SpinWait.SpinUntil(() => File.ReadAllText(cluster.Nodes[0].Log).Contains($"{outsider.Address} closed: {cause}", StringComparison.Ordinal), WaitTimeout),
                 $"not told: {cause}");
             cluster.AwaitMembers(cluster.Nodes, up: 3);
         }
         finally
         {
-            stranger.Kill();
+            outsider.Kill();
         }
     }
 
-    private static string Named(string file) => $"ha.cluster.key = \"{file}\"";
+    private static string KeySetting(string file) => $"ha.cluster.key = \"{file}\"";
 
     private static string Key(string name)
     {

@@ -3,50 +3,49 @@ using Xunit.Abstractions;
 namespace HaActors.Lab.Tests.Engine;
 
 /// <summary>
-/// Splits of the cluster's network by real packet loss. Whatever the network did, one cluster of three is there again after it:
-/// at most one side may stay, and who was removed joins the others.
-/// https://getakka.net/articles/clustering/split-brain-resolver.html
+/// Partitions the cluster's network with real packet loss. A single cluster of three must exist after every partition: at most one side
+/// survives, and removed nodes rejoin it. https://getakka.net/articles/clustering/split-brain-resolver.html
 /// </summary>
 public sealed class PartitionTests(ITestOutputHelper output)
 {
     [SkippableFact]
-    public void Minority_removes_itself_and_comes_back()
+    public void Minority_removes_itself_and_rejoins()
     {
         using var cluster = ClusterUnderTest.Start();
         PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"]);
-        MajorityStays(cluster);
+        AssertMajoritySurvives(cluster);
 
-        PacketLoss.End("h3");
-        Heals(cluster);
+        PacketLoss.Clear("h3");
+        AssertClusterHeals(cluster);
     }
 
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Loss_in_one_direction_counts_as_a_split(bool incoming)
+    public void One_way_packet_loss_counts_as_a_partition(bool incoming)
     {
         using var cluster = ClusterUnderTest.Start();
         PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"], incoming, outgoing: !incoming);
-        MajorityStays(cluster);
+        AssertMajoritySurvives(cluster);
 
-        PacketLoss.End("h3");
-        Heals(cluster);
+        PacketLoss.Clear("h3");
+        AssertClusterHeals(cluster);
     }
 
-    /// <summary>The first seed is the only one that founds clusters: cut off, it must not found one beside the others'.</summary>
+    /// <summary>Only the first seed can form a new cluster. It must not form a second one while it is isolated.</summary>
     [SkippableFact]
-    public void First_seed_in_the_minority_founds_no_second_cluster()
+    public void First_seed_in_the_minority_does_not_form_a_second_cluster()
     {
         using var cluster = ClusterUnderTest.Start();
         PacketLoss.Cut("h1", ["10.77.0.12", "10.77.0.13"]);
         cluster.AwaitRemoved(cluster.Nodes[0]);
         cluster.AwaitMembers(cluster.Nodes[1..], up: 2);
 
-        PacketLoss.End("h1");
-        Heals(cluster);
+        PacketLoss.Clear("h1");
+        AssertClusterHeals(cluster);
     }
 
-    private void MajorityStays(ClusterUnderTest cluster)
+    private void AssertMajoritySurvives(ClusterUnderTest cluster)
     {
         var removed = cluster.AwaitRemoved(cluster.Nodes[2]);
         var alone = cluster.AwaitMembers(cluster.Nodes[..2], up: 2);
@@ -54,7 +53,7 @@ public sealed class PartitionTests(ITestOutputHelper output)
         Assert.DoesNotContain(cluster.Nodes[..2], ClusterUnderTest.WasRemoved);
     }
 
-    private void Heals(ClusterUnderTest cluster)
+    private void AssertClusterHeals(ClusterUnderTest cluster)
     {
         var healed = cluster.AwaitMembers(cluster.Nodes, up: 3);
         output.WriteLine($"three members again {healed.TotalSeconds:0.0} s after the end of the loss");

@@ -4,36 +4,38 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Engine;
 
-/// <summary>Three real node processes with ha.cluster.tls: nothing readable on the wire, and strangers stay outside.</summary>
+/// <summary>
+/// Runs three real node processes with ha.cluster.tls. Traffic must be encrypted and unauthenticated peers must be rejected.
+/// </summary>
 public sealed class TlsTests : IDisposable
 {
-    private const int EnoughTraffic = 20_000;   // bytes: some seconds of gossip and heartbeats
+    private const int MinCaptureBytes = 20_000;   // A few seconds of gossip and heartbeats.
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan LongEnoughToLeave = TimeSpan.FromSeconds(5);
 
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _authority = new();
 
     [SkippableFact]
-    public void Wire_shows_nothing_of_the_cluster()
+    public void Cluster_traffic_contains_no_plaintext()
     {
         using var cluster = Start();
-        var wire = Captured(cluster);
+        var wire = CaptureTraffic(cluster);
         Assert.All(["akka", "system", "user", "cluster", "10.77.0.1"], word => Assert.DoesNotContain(word, wire));
     }
 
     [SkippableTheory]
     [InlineData(true, "its certificate must come from an authority in")]
     [InlineData(false, "it speaks no TLS")]
-    public void Stranger_who_knows_the_rest_of_the_configuration_is_turned_away(bool hasCertificate, string cause)
+    public void Node_without_a_trusted_certificate_is_rejected(bool hasCertificate, string cause)
     {
         using var cluster = Start();
-        using var others = new TestAuthority();
+        using var others = new TestCa();
         var (name, address) = ClusterUnderTest.Bystander;
-        using var stranger = new LabNode(name, address, Programs.Folder);
-        stranger.WriteConfig(Programs.SharedConfig, hasCertificate ? Tls(others, stranger) : "");
-        stranger.Start();
+        using var outsider = new LabNode(name, address, Programs.Folder);
+        outsider.WriteConfig(Programs.SharedConfig, hasCertificate ? Tls(others, outsider) : "");
+        outsider.Start();
         try
         {
             Await(() => File.ReadAllText(cluster.Nodes[0].Log).Contains(cause, StringComparison.Ordinal), cause);
@@ -41,18 +43,18 @@ public sealed class TlsTests : IDisposable
         }
         finally
         {
-            stranger.Kill();
+            outsider.Kill();
         }
         Assert.DoesNotContain(cluster.Nodes, ClusterUnderTest.WasRemoved);
         Assert.Single(File.ReadLines(cluster.Nodes[0].Log), line => line.Contains(cause, StringComparison.Ordinal));
     }
 
-    /// <summary>Akka ends a node that connects to somebody and fails in the handshake.</summary>
+    /// <summary>Akka shuts a node down if the handshake of one of its outgoing connections fails.</summary>
     [SkippableFact]
-    public void Seed_with_a_foreign_certificate_puts_nobody_out()
+    public void Seed_with_an_untrusted_certificate_does_not_remove_other_nodes()
     {
         using var cluster = Start();
-        using var others = new TestAuthority();
+        using var others = new TestCa();
         var (lost, rest) = (cluster.Nodes[2], cluster.Nodes[..2]);
         // The others still count it as a member and connect to it.
         lost.Kill();
@@ -71,14 +73,14 @@ public sealed class TlsTests : IDisposable
         cluster.AwaitMembers([rest[1], lost], up: 2);
     }
 
-    /// <summary>A certificate is good for one address.</summary>
+    /// <summary>A certificate is valid for one address only.</summary>
     [SkippableFact]
-    public void Stolen_certificate_serves_at_its_own_address_only()
+    public void Certificate_of_another_node_is_rejected_by_address_verification()
     {
         using var cluster = Start();
         var (name, address) = ClusterUnderTest.Bystander;
         using var thief = new LabNode(name, address, Programs.Folder);
-        // The thief does not look whether its certificate bears its address.
+        // This node does not verify that its certificate contains its own address.
         thief.WriteConfig(Programs.SharedConfig, Tls(_authority, cluster.Nodes[0]).Replace("verify-address = true", "", StringComparison.Ordinal));
         thief.Start();
         try
@@ -97,25 +99,25 @@ public sealed class TlsTests : IDisposable
 
     private ClusterUnderTest Start() => ClusterUnderTest.Start(own: node => Tls(_authority, node));
 
-    /// <summary>What tcpdump keeps of some seconds of the cluster's traffic, as characters.</summary>
-    private static string Captured(ClusterUnderTest cluster)
+    /// <summary>Captures a few seconds of cluster traffic with tcpdump and returns it as Latin-1 text.</summary>
+    private static string CaptureTraffic(ClusterUnderTest cluster)
     {
         var file = Path.Combine(LabNetwork.StateFolder, "cluster.pcap");
         using var tcpdump = Shell.Start(
             Path.Combine(LabNetwork.StateFolder, "tcpdump.log"), "ip", "netns", "exec", LabNetwork.Namespace(cluster.Nodes[0].Name),
             "tcpdump", "-Z", "root", "-i", "eth0", "-U", "-s0", "-w", file, "tcp port 4053");
-        Await(() => File.Exists(file) && new FileInfo(file).Length > EnoughTraffic, "the nodes talk");
+        Await(() => File.Exists(file) && new FileInfo(file).Length > MinCaptureBytes, "the nodes talk");
         LabNative.Signal(tcpdump.Id, LabNative.SigTerm);
         tcpdump.WaitForExit();
         return File.ReadAllText(file, Encoding.Latin1);
     }
 
-    private static string Tls(TestAuthority authority, LabNode node)
+    private static string Tls(TestCa authority, LabNode node)
     {
         var issued = authority.Issue(node.Name, node.Address);
         return $"ha.cluster.tls {{ certificate = \"{issued.Certificate}\", key = \"{issued.Key}\", ca = \"{authority.CaFile}\", verify-address = true }}";
     }
 
-    private static void Await(Func<bool> condition, string claim) =>
-        Assert.True(SpinWait.SpinUntil(condition, Patience), $"not within {Patience.TotalSeconds:0} s: {claim}");
+    private static void Await(Func<bool> condition, string description) =>
+        Assert.True(SpinWait.SpinUntil(condition, WaitTimeout), $"not within {WaitTimeout.TotalSeconds:0} s: {description}");
 }

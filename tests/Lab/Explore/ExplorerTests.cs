@@ -65,7 +65,7 @@ public sealed class ExplorerTests(ExplorerTests.Runs runs) : IClassFixture<Explo
 
         private static (List<Outcome>, string) Run(Schedule schedule, Action onStarted)
         {
-            using var lab = LabFixture.Claim();
+            using var lab = LabFixture.CreateLab();
             using var output = new StringWriter();
             var evidence = Path.GetFullPath(Path.Combine(Programs.Folder, "..", "explore"));
             var outcomes = new Explorer(Programs.Folder, evidence, output) { OnStarted = onStarted }.Run(schedule);

@@ -6,7 +6,7 @@ using static HaActors.Lab.Tests.Explore.Records;
 
 namespace HaActors.Lab.Tests.Explore;
 
-/// <summary>Each invariant on both sides of its limit.</summary>
+/// <summary>Tests each invariant on both sides of its threshold.</summary>
 public sealed class InvariantTests
 {
     [Fact]
@@ -50,7 +50,7 @@ public sealed class InvariantTests
     [InlineData(false, "ready", "ready", false)]
     [InlineData(false, "maint", "ready", true)]
     [InlineData(false, "drain", "drain", true)]
-    public void Acknowledged_command_must_hold_and_any_other_may(bool acknowledged, string? onH1, string? onH2, bool isViolated)
+    public void Acknowledged_command_must_take_effect_and_unacknowledged_command_may(bool acknowledged, string? onH1, string? onH2, bool isViolated)
     {
         var ledger = new CommandLedger();
         ledger.Record(new ServerState("app", "s2"), "maint", acknowledged, "the command");
@@ -115,7 +115,7 @@ public sealed class InvariantTests
     [InlineData("h2", 6.2, 9.0, false)]     // good only in the first second
     [InlineData("h2", 6.6, 9.0, true)]
     [InlineData("h2", 9.0, 6.2, false)]     // the client fails for only a second
-    [InlineData("h1", 9.0, 9.0, false)]     // the disturbed node is not judged
+    [InlineData("h1", 9.0, 9.0, false)]     // the disturbed node is not checked
     public void Status_must_not_be_good_after_a_second_of_failures(string node, double goodUntil, double failingUntil, bool isViolated) =>
         Expect(isViolated, new HonestStatus(), H1Disturbed with
         {

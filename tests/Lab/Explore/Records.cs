@@ -3,7 +3,7 @@ using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Tests.Explore;
 
-/// <summary>Builds the records of made-up rounds. Times are seconds from the start of the round.</summary>
+/// <summary>Builds records of synthetic rounds. Times are in seconds from the start of the round.</summary>
 internal static class Records
 {
     public const string Vip = "10.77.0.101";
@@ -11,7 +11,7 @@ internal static class Records
     /// <summary>Two nodes and one step that has healed after 10 s, without any observations.</summary>
     public static RoundRecord Empty { get; } = new(["h1", "h2"], Steps: 1, Healed: At(10), End: At(20));
 
-    /// <summary>The same, where the step disturbed h1 from 5 s on.</summary>
+    /// <summary>The empty round, except that its step disturbs h1 from 5 s on.</summary>
     public static RoundRecord H1Disturbed { get; } = Empty with { Disturbances = [new Disturbance("h1", At(5), At(10))] };
 
     public static DateTime At(double seconds) => DateTime.UnixEpoch.AddMilliseconds(Math.Round(seconds * 1000));

@@ -14,16 +14,16 @@ public sealed class RoundResultTests
 
     [Fact]
     public void Round_without_violations_passes_despite_short_stalls() =>
-        Assert.Equal(Outcome.Passed, Judge(Empty, Stall(1, 1.2, ofProbes: true), Stall(3, 5)).Outcome);
+        Assert.Equal(Outcome.Passed, Evaluate(Empty, Stall(1, 1.2, ofProbes: true), Stall(3, 5)).Outcome);
 
     [Fact]
     public void Round_in_which_the_probes_stalled_is_inconclusive() =>
-        Assert.Equal(Outcome.Inconclusive, Judge(Empty, Stall(1, 1.6, ofProbes: true)).Outcome);
+        Assert.Equal(Outcome.Inconclusive, Evaluate(Empty, Stall(1, 1.6, ofProbes: true)).Outcome);
 
     [Fact]
     public void Violation_fails_the_round_and_names_invariant_and_evidence()
     {
-        var result = Judge(TwoOwners);
+        var result = Evaluate(TwoOwners);
         Assert.Equal(Outcome.Failed, result.Outcome);
         Assert.Equal(["violated: one owner: 10.77.0.101 was owned by h1+h2 from 00:00:10.300 for 2.0 s, while no node was disturbed"], result.Details);
     }
@@ -31,20 +31,20 @@ public sealed class RoundResultTests
     [Fact]
     public void Violation_that_stalls_can_explain_is_inconclusive_and_still_shown()
     {
-        var result = Judge(TwoOwners, Stall(9.5, 10.5), Stall(11, 12.1));
+        var result = Evaluate(TwoOwners, Stall(9.5, 10.5), Stall(11, 12.1));
         Assert.Equal(Outcome.Inconclusive, result.Outcome);
         Assert.Contains("the machine stalled for 2100 ms: one owner", Assert.Single(result.Details));
     }
 
     [Fact]
-    public void Shorter_stall_does_not_explain_a_violation() => Assert.Equal(Outcome.Failed, Judge(TwoOwners, Stall(10, 11)).Outcome);
+    public void Shorter_stall_does_not_explain_a_violation() => Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(10, 11)).Outcome);
 
     [Fact]
-    public void Overlapping_stalls_count_once() => Assert.Equal(Outcome.Failed, Judge(TwoOwners, Stall(10, 11.5), Stall(10.2, 11.6)).Outcome);
+    public void Overlapping_stalls_count_once() => Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(10, 11.5), Stall(10.2, 11.6)).Outcome);
 
     [Fact]
     public void Stall_at_another_time_does_not_explain_a_violation() =>
-        Assert.Equal(Outcome.Failed, Judge(TwoOwners, Stall(1, 8, ofProbes: true), Stall(13, 19)).Outcome);
+        Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(1, 8, ofProbes: true), Stall(13, 19)).Outcome);
 
     [Theory]
     [InlineData(0.1, true)]
@@ -68,5 +68,5 @@ public sealed class RoundResultTests
     public void Aborted_step_fails_unless_the_machine_stalled_for_half_of_its_time(double stalled, bool isFailed) =>
         Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.OfAbort("timeout", [Stall(0, stalled)], At(60)).Outcome);
 
-    private static RoundResult Judge(RoundRecord round, params MachineStall[] stalls) => RoundResult.Of(round with { Stalls = stalls }, [new OneOwner()]);
+    private static RoundResult Evaluate(RoundRecord round, params MachineStall[] stalls) => RoundResult.Of(round with { Stalls = stalls }, [new OneOwner()]);
 }

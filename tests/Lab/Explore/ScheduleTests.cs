@@ -26,7 +26,7 @@ public sealed class ScheduleTests
         Assert.Equal(Schedules.Count, Schedules.Select(schedule => string.Concat(schedule.Rounds)).Distinct().Count());
 
     [Fact]
-    public void Fewer_rounds_are_the_beginning_of_the_same_schedule()
+    public void Schedule_with_fewer_rounds_is_a_prefix_of_the_full_schedule()
     {
         var shorter = ScheduleGenerator.Generate(7, rounds: 2);
         Assert.Equal(string.Concat(Schedules[7].Rounds.Take(2)), string.Concat(shorter.Rounds));
@@ -69,6 +69,6 @@ public sealed class ScheduleTests
         step => Assert.InRange(step.Fault.Disturbs.Count, 1, schedule.Nodes / 2)));
 
     [Fact]
-    public void Blocked_port_reload_and_command_excuse_no_node() => Assert.All(Rounds.SelectMany(round => round.Steps), step =>
+    public void Blocked_port_reload_and_command_mark_no_node_as_disturbed() => Assert.All(Rounds.SelectMany(round => round.Steps), step =>
         Assert.Equal(step.Fault is BlockedClusterPort or Reload or OperatorCommand, step.Fault.Disturbs.Count == 0));
 }

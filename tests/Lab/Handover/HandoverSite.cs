@@ -6,11 +6,11 @@ using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Redundancy;
 using HaActors.Net.Handover;
 using HaActors.Net.Model;
-using SystemNews = HaActors.Net.Link.SystemNews;
+using KernelDriftEvents = HaActors.Net.Link.KernelDriftEvents;
 
 namespace HaActors.Lab.Tests.Handover;
 
-/// <summary>Three machines that answer with their names on one address, whose owner the test moves.</summary>
+/// <summary>Three machines that reply with their names on one address. The test moves the address between them.</summary>
 internal sealed class HandoverSite : IDisposable
 {
     public const int Port = 7;
@@ -21,14 +21,14 @@ internal sealed class HandoverSite : IDisposable
     private static readonly string[] Hosts = ["h1", "h2", "h3"];
 
     private readonly IDisposable _network;
-    private readonly SystemNews _news = new();
+    private readonly KernelDriftEvents _driftEvents = new();
     private readonly Dictionary<string, HandoverNetwork> _handovers = [];
     private readonly List<IDisposable> _servers = [];
     private readonly string _address;
 
     public HandoverSite(string address, bool ownsTables = true)
     {
-        _news.Lost += Losses.Enqueue;
+        _driftEvents.Lost += Losses.Enqueue;
         LabFixture.Require();
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         _address = address;
@@ -40,90 +40,97 @@ internal sealed class HandoverSite : IDisposable
         Ip("client", "addr", "add", "fd77::1/64", "dev", "eth0", "nodad");
         foreach (var host in Hosts)
         {
-            // A way to the client must remain when the address has gone from the interface.
+            // The host needs a route to the client after the VIP is removed from the interface.
             Ip(host, "addr", "add", $"fd77::1{host[1]}/64", "dev", "eth0", "nodad");
             NamespaceThread.Start(host, () => Serve(host)).Join();
             NamespaceThread.Start(host, () => _handovers[host] = new HandoverNetwork(
-                "eth0", IPAddress.Parse($"10.77.0.1{host[1]}"), Notices.Add, news: _news, ownsTables: ownsTables)).Join();
+                "eth0", IPAddress.Parse($"10.77.0.1{host[1]}"), Notices.Add, driftEvents: _driftEvents, ownsTables: ownsTables)).Join();
             _handovers[host].ResetAsync().Wait();
         }
 
         EngineUnderTest.Await(() => Hosts.All(host => !Output(host, "-6", "addr", "show", "tentative").Contains("fe80", StringComparison.Ordinal)), () => "link-local addresses");
-        Give("h1");
-        Before = Traces();
+        AssignVip("h1");
+        InitialKernelState = KernelState();
     }
 
     public VipSettings Vip { get; }
 
     public List<string> Notices { get; } = [];
 
-    public ConcurrentQueue<SystemNews.Loss> Losses { get; } = [];
+    public ConcurrentQueue<KernelDriftEvents.Loss> Losses { get; } = [];
 
-    /// <summary>Rules, routes, loopback addresses and settings of all three before anything moved.</summary>
-    public string Before { get; }
+    /// <summary>The rules, routes, loopback addresses and settings of all three machines before any move.</summary>
+    public string InitialKernelState { get; }
 
     /// <summary>The server's end of the latest connection.</summary>
     public Socket LastAccepted => (Socket)_servers[^1];
 
     public HandoverNetwork On(string host) => _handovers[host];
 
-    public string Traces() => string.Join('\n', Hosts.Select(LabNetwork.Traces));
+    public string KernelState() => string.Join('\n', Hosts.Select(LabNetwork.HandoverState));
 
-    /// <summary>As the actors do it: keep, redirect, take, and only then is the former owner's interface without the address.</summary>
+    /// <summary>
+    /// Moves the VIP in the same order as the actors: keep, redirect, assign, and only then remove it from the previous owner's interface.
+    /// </summary>
     public void Move(string from, string to, TimeSpan? lifetime = null)
     {
         var route = _handovers[from].KeepAsync(Vip, lifetime ?? Lifetime).Result;
         Assert.True(route is not null, string.Join('\n', Notices));
         Assert.True(_handovers[to].RedirectAsync(Vip, route, lifetime ?? Lifetime, isOwner: false).Result, string.Join('\n', Notices));
-        Give(to);
+        AssignVip(to);
         Ip(from, "addr", "del", _address, "dev", "eth0");
         Ip("client", "neigh", "flush", "dev", "eth0");
-        _handovers[to].ForgetAsync(Vip, abort: false).Wait();
+        _handovers[to].StopKeepingAsync(Vip, abort: false).Wait();
     }
 
-    /// <summary>A client that asks anew stands for the gratuitous announcement, which is not these tests' subject.</summary>
-    public void Give(string host)
+    /// <summary>
+    /// Adds the VIP to a host. Flushing the client's neighbour cache replaces the gratuitous announcement, which these tests do not cover.
+    /// </summary>
+    public void AssignVip(string host)
     {
         Ip(host, ["addr", "add", _address, "dev", "eth0", .. _address.Contains(':') ? ["nodad"] : Array.Empty<string>()]);
         Ip("client", "neigh", "flush", "dev", "eth0");
     }
 
-    /// <summary>Where a machine takes packets that another one hands it.</summary>
-    public Neighbour Seat(string host) => _handovers[host].KeepAsync(Vip, Lifetime).Result!;
+    /// <summary>Returns the endpoint at which a machine receives packets forwarded by another machine.</summary>
+    public Neighbour ForwardingEndpoint(string host) => _handovers[host].KeepAsync(Vip, Lifetime).Result!;
 
-    /// <summary>Has a machine deal all slots to itself or to another one, which it asks for connections that it does not know, and whose heir it is.</summary>
+    /// <summary>
+    /// Makes a machine assign all slots to itself or to another machine. It forwards packets of unknown connections to the other machine
+    /// and is that machine's successor.
+    /// </summary>
     public void Spread(string host, Neighbour other, int holder, int generation) => Assert.Null(_handovers[host].SpreadAsync(
         Vip with { Spread = VipSpread.Connections },
-        new SlotRules([.. Enumerable.Repeat(holder, SlotRules.Count)], [.. Enumerable.Repeat(0, SlotRules.Count)], [other], Lifetime)
+        new SlotRouting([.. Enumerable.Repeat(holder, SlotRouting.Count)], [.. Enumerable.Repeat(0, SlotRouting.Count)], [other], Lifetime)
         {
             Generation = generation,
-            Heirs = [.. Enumerable.Repeat(SlotRules.Here, SlotRules.Count)],
+            Successors = [.. Enumerable.Repeat(SlotRouting.Here, SlotRouting.Count)],
         }).Result);
 
-    /// <param name="port">The client's; 0: any.</param>
+    /// <param name="port">The client port, or 0 for any.</param>
     public Socket Connect(int port = 0, string host = "client", int serverPort = Port)
     {
         Socket? socket = null;
         NamespaceThread.Start(host, () =>
         {
             socket = new Socket(Vip.Addresses[0].Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = 60_000 };
-            // What ends by a reset leaves its port free at once.
+            // Closing with a reset frees the port immediately.
             (socket.LingerState, socket.ExclusiveAddressUse) = (new LingerOption(true, 0), false);
             socket.Bind(new IPEndPoint(Vip.Addresses[0].Address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
             socket.Connect(Vip.Addresses[0].Address, serverPort);
         }).Join();
-        AskWho(socket!);
+        QueryServerName(socket!);
         return socket!;
     }
 
-    public string AskWho(Socket socket)
+    public string QueryServerName(Socket socket)
     {
         socket.Send("?"u8);
         var buffer = new byte[16];
         return System.Text.Encoding.ASCII.GetString(buffer, 0, socket.Receive(buffer));
     }
 
-    public void RemoveTraces()
+    public void ResetKernelState()
     {
         foreach (var handover in _handovers.Values)
             handover.ResetAsync().Wait();

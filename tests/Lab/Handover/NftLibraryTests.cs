@@ -2,12 +2,12 @@ using HaActors.Net.Native;
 
 namespace HaActors.Lab.Tests.Handover;
 
-/// <summary>Takes many descriptors of this process, so it runs alone.</summary>
+/// <summary>Runs alone because it opens many file descriptors in this process.</summary>
 [Collection(LabCollection.Name)]
 public sealed class NftLibraryTests
 {
     [SkippableFact]
-    public void Library_is_not_opened_where_it_would_end_the_process()
+    public void Opening_the_library_throws_when_descriptor_numbers_are_too_high()
     {
         Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package nftables");
         var taken = new List<FileStream>();
@@ -26,7 +26,7 @@ public sealed class NftLibraryTests
     }
 
     [SkippableFact]
-    public void Closed_library_refuses_scripts()
+    public void Disposed_library_rejects_scripts()
     {
         LabFixture.Require();
         Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package nftables");

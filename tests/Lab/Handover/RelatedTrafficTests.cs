@@ -7,7 +7,7 @@ using static HaActors.Lab.Tests.Handover.HandoverSite;
 
 namespace HaActors.Lab.Tests.Handover;
 
-/// <summary>A planned move keeps what belongs to a connection: its NAT entry, its ICMP errors and its fragments.</summary>
+/// <summary>A planned move preserves a connection's NAT entry, ICMP errors and fragments.</summary>
 public sealed class RelatedTrafficTests
 {
     private const string V4 = "10.77.0.101/24";
@@ -29,10 +29,10 @@ public sealed class RelatedTrafficTests
 
         site.Move("h1", "h2");
         Assert.Equal(1, site.On("h1").CountAsync(site.Vip).Result);
-        Assert.Equal(server, site.AskWho(client));
+        Assert.Equal(server, site.QueryServerName(client));
         site.Move("h2", "h1");
-        site.On("h2").DirectAsync(site.Vip).Wait();
-        Assert.Equal(server, site.AskWho(client));
+        site.On("h2").StopRedirectAsync(site.Vip).Wait();
+        Assert.Equal(server, site.QueryServerName(client));
     }
 
     [SkippableTheory]
@@ -45,7 +45,7 @@ public sealed class RelatedTrafficTests
         using var before = site.Connect(host: "far");
         site.Move("h1", "h2");
         using var after = site.Connect(host: "far");
-        NarrowPathToFar();
+        LowerPathMtu();
 
         Download(before);
         Download(after);
@@ -60,8 +60,8 @@ public sealed class RelatedTrafficTests
         using var site = new HandoverSite(vip);
         RouteThroughClient();
         using var idle = site.Connect(host: "far");
-        Assert.True(site.On("h1").RedirectAsync(site.Vip, site.Seat("h2"), Lifetime, isOwner: false).Result);
-        NarrowPathToFar();
+        Assert.True(site.On("h1").RedirectAsync(site.Vip, site.ForwardingEndpoint("h2"), Lifetime, isOwner: false).Result);
+        LowerPathMtu();
 
         // One segment, because a shorter last one would get through and be acknowledged.
         site.LastAccepted.Send(new byte[1400]);
@@ -76,14 +76,14 @@ public sealed class RelatedTrafficTests
     {
         using var site = new HandoverSite(vip);
         RouteThroughClient();
-        var (h1, h2) = (site.Seat("h1"), site.Seat("h2"));
-        site.Spread("h2", h1, SlotRules.Here, generation: 1);
+        var (h1, h2) = (site.ForwardingEndpoint("h1"), site.ForwardingEndpoint("h2"));
+        site.Spread("h2", h1, SlotRouting.Here, generation: 1);
         site.Spread("h1", h2, holder: 0, generation: 1);
         using var before = site.Connect(host: "far");
-        site.Spread("h1", h2, SlotRules.Here, generation: 2);
+        site.Spread("h1", h2, SlotRouting.Here, generation: 2);
         using var after = site.Connect(host: "far");
-        Assert.Equal(["h2", "h1"], new[] { before, after }.Select(site.AskWho));
-        NarrowPathToFar();
+        Assert.Equal(["h2", "h1"], new[] { before, after }.Select(site.QueryServerName));
+        LowerPathMtu();
 
         Download(before);
         Download(after);
@@ -104,7 +104,7 @@ public sealed class RelatedTrafficTests
         {
             socket.SetRawSocketOption(0, mtuDiscover, new byte[sizeof(int)]);
             socket.Send(new byte[1200]);
-            Assert.Equal(node, site.AskWho(socket));
+            Assert.Equal(node, site.QueryServerName(socket));
         }
     }
 
@@ -118,10 +118,10 @@ public sealed class RelatedTrafficTests
         NamespaceThread.Start("h2", () =>
         {
             using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            socket.SendTimeout = socket.ReceiveTimeout = (int)LabFixture.AnswerLimit.TotalMilliseconds;
+            socket.SendTimeout = socket.ReceiveTimeout = (int)LabFixture.ResponseTimeout.TotalMilliseconds;
             socket.Bind(new IPEndPoint(site.Vip.Addresses[0].Address, 0));
             socket.Connect("10.77.0.1", Port);
-            Assert.Equal("client", site.AskWho(socket));
+            Assert.Equal("client", site.QueryServerName(socket));
         }).Join();
     }
 
@@ -149,7 +149,7 @@ public sealed class RelatedTrafficTests
         Ip("far", "-6", "route", "add", "default", "via", "fd99::1");
     }
 
-    private static void NarrowPathToFar()
+    private static void LowerPathMtu()
     {
         Ip("client", "route", "add", "10.99.0.2", "dev", "eth0", "mtu", "lock", "1280");
         Ip("client", "route", "add", "fd99::2", "dev", "eth0", "mtu", "lock", "1280");
@@ -163,7 +163,7 @@ public sealed class RelatedTrafficTests
 
     private static void Receive(Socket socket, int length)
     {
-        using var stream = new NetworkStream(socket) { ReadTimeout = (int)LabFixture.AnswerLimit.TotalMilliseconds };
+        using var stream = new NetworkStream(socket) { ReadTimeout = (int)LabFixture.ResponseTimeout.TotalMilliseconds };
         stream.ReadExactly(new byte[length]);
     }
 

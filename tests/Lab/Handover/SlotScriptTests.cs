@@ -5,12 +5,12 @@ using HaActors.Lab.Tests.Redundancy;
 using HaActors.Net.Handover;
 using HaActors.Net.Link;
 using HaActors.Net.Model;
-using static HaActors.Net.Handover.SlotRules;
+using static HaActors.Net.Handover.SlotRouting;
 using Neighbour = HaActors.Net.Handover.Neighbour;
 
 namespace HaActors.Lab.Tests.Handover;
 
-/// <summary>What the kernel makes of the rules for slots.</summary>
+/// <summary>Loads the slot scripts into the kernel and checks the resulting ruleset.</summary>
 public sealed class SlotScriptTests
 {
     private const string Table = "haactors_test";
@@ -19,11 +19,11 @@ public sealed class SlotScriptTests
     private static readonly ImmutableArray<Neighbour> Others = [new(IPAddress.Parse("10.77.0.12"), null), new(IPAddress.Parse("10.77.0.13"), null)];
 
     [SkippableFact]
-    public void Slots_that_change_hands_end_where_all_new_rules_would_have_them()
+    public void Incremental_slot_update_gives_the_same_ruleset_as_a_full_install()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
-        var before = Rules(slot => (slot % 3) - 1, _ => Nobody);
-        var after = Rules(slot => slot % 3 == 1 ? (slot % 2 == 0 ? 1 : Here) : (slot % 3) - 1, slot => slot % 3 == 1 && slot % 2 == 1 ? 0 : Nobody);
+        var before = Rules(slot => (slot % 3) - 1, _ => NoNode);
+        var after = Rules(slot => slot % 3 == 1 ? (slot % 2 == 0 ? 1 : Here) : (slot % 3) - 1, slot => slot % 3 == 1 && slot % 2 == 1 ? 0 : NoNode);
         var listings = new List<string>();
         NamespaceThread.Start("a", () =>
         {
@@ -40,8 +40,8 @@ public sealed class SlotScriptTests
         Assert.Equal(listings[1], listings[0]);
     }
 
-    private static SlotRules Rules(Func<int, int> holder, Func<int, int> former) =>
-        new([.. Enumerable.Range(0, SlotRules.Count).Select(holder)], [.. Enumerable.Range(0, SlotRules.Count).Select(former)], Others, TimeSpan.FromMinutes(1));
+    private static SlotRouting Rules(Func<int, int> holder, Func<int, int> former) =>
+        new([.. Enumerable.Range(0, SlotRouting.Count).Select(holder)], [.. Enumerable.Range(0, SlotRouting.Count).Select(former)], Others, TimeSpan.FromMinutes(1));
 
-    private static SlotScript Script(SlotRules rules) => new(Table, "eth0", VipSpread.Connections, rules, memory: 0);
+    private static SlotScript Script(SlotRouting rules) => new(Table, "eth0", VipSpread.Connections, rules, activeSet: 0);
 }

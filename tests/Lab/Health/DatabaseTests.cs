@@ -14,10 +14,10 @@ public sealed class DatabaseTests
     private readonly int _port = FreePort();
 
     [SkippableFact]
-    public async Task Mysql_goes_through_its_states()
+    public async Task Mysql_check_follows_the_server_state()
     {
         using var mariadb = StartMariadb();
-        // No user can be let in: more checks than max_connect_errors allows of broken handshakes must do no harm.
+        // Checks without a valid user must not get the host blocked, even if there are more of them than max_connect_errors.
         for (var i = 0; i < 5; i++)
             await ExpectAsync(ProbeCode.L7OK, _port, new MysqlProbeSettings("nobody"));
         await ExpectAsync(ProbeCode.L7RSP, _port, new RedisProbeSettings(null, null, null));
@@ -26,12 +26,12 @@ public sealed class DatabaseTests
         await ExpectAsync(ProbeCode.L6RSP, _port, Login with { Tls = mariadb.Tls with { CaFile = null } });
         await ExpectAsync(ProbeCode.L7STS, _port, Login with { Password = "wrong" });
         await ExpectAsync(ProbeCode.L7STS, _port, new MysqlProbeSettings("nobody") { Password = "secret" });
-        await mariadb.GoesThroughItsStatesAsync(
+        await mariadb.AssertStateTransitionsAsync(
             (_port, new MysqlProbeSettings("root"), ProbeCode.L7OK, ProbeCode.L7TOUT), (_port, Login with { Tls = mariadb.Tls }, ProbeCode.L7OK, ProbeCode.L7TOUT));
     }
 
     [SkippableFact]
-    public async Task Postgresql_goes_through_its_states()
+    public async Task Postgresql_check_follows_the_server_state()
     {
         const string versions = "/usr/lib/postgresql";
         var programs = Directory.Exists(versions) ? Directory.GetDirectories(versions).Order().LastOrDefault() : null;
@@ -49,14 +49,14 @@ public sealed class DatabaseTests
                 "-p", _port.ToString(CultureInfo.InvariantCulture),
             ]);
 
-        await ComesUpAsync(_port, new PostgresqlProbeSettings("owner", null));
+        await WaitUntilUpAsync(_port, new PostgresqlProbeSettings("owner", null));
         await ExpectAsync(ProbeCode.L7OK, _port, new PostgresqlProbeSettings("owner", postgresql.Tls));
         await ExpectAsync(ProbeCode.L6RSP, _port, new PostgresqlProbeSettings("owner", postgresql.Tls with { CaFile = null }));
         var login = new PostgresqlProbeSettings("owner", postgresql.Tls) { Password = "secret" };
         await ExpectAsync(ProbeCode.L7OK, _port, login);
         await ExpectAsync(ProbeCode.L7STS, _port, login with { Password = "wrong" });
         await ExpectAsync(ProbeCode.L7STS, _port, login with { User = "nobody" });
-        await postgresql.GoesThroughItsStatesAsync(
+        await postgresql.AssertStateTransitionsAsync(
             (_port, new PostgresqlProbeSettings("nobody", null), ProbeCode.L7OK, ProbeCode.L7TOUT), (_port, login with { Tls = null }, ProbeCode.L7OK, ProbeCode.L7TOUT));
     }
 
@@ -65,7 +65,7 @@ public sealed class DatabaseTests
         var mariadb = Prepare("/usr/sbin/mariadbd", "mariadb-server-core");
         var data = Path.Combine(mariadb.Folder, "data");
         Directory.CreateDirectory(data);
-        // What mariadb-install-db does, which asks for the client's package.
+        // Does the work of mariadb-install-db, which would require the client package.
         const string bootstrap = """
             { printf 'create database mysql;\nuse mysql;\nset @auth_root_socket=NULL;\n'
               cat /usr/share/mysql/mysql_system_tables.sql /usr/share/mysql/mysql_system_tables_data.sql

@@ -2,7 +2,7 @@ using static HaActors.Lab.Tests.Health.RealService;
 
 namespace HaActors.Lab.Tests.Health;
 
-/// <summary>A Dovecot with one password for everybody, on ports of its own, which also answers for Postfix who may log in.</summary>
+/// <summary>A Dovecot server on its own ports, with one password for all users. It also authenticates users for Postfix.</summary>
 internal sealed class Dovecot
 {
     public int Imap { get; } = FreePort();
@@ -15,13 +15,13 @@ internal sealed class Dovecot
 
     public int Lmtp { get; } = FreePort();
 
-    /// <summary>IMAP behind a PROXY header.</summary>
+    /// <summary>The IMAP port that expects a PROXY header.</summary>
     public int ProxiedImap { get; } = FreePort();
 
-    /// <summary>Where Postfix asks.</summary>
+    /// <summary>The authentication port for Postfix.</summary>
     public int Auth { get; } = FreePort();
 
-    /// <summary>Skips the test where it is not installed.</summary>
+    /// <summary>Starts Dovecot, or skips the test if it is not installed.</summary>
     public RealService Start()
     {
         var dovecot = Prepare("/usr/sbin/dovecot", "dovecot-core");

@@ -13,7 +13,7 @@ public sealed class DovecotTests
     private readonly Dovecot _ports = new();
 
     [SkippableFact]
-    public async Task Every_form_of_a_check_finds_it_well()
+    public async Task Each_check_variant_returns_the_expected_code()
     {
         using var dovecot = _ports.Start();
         foreach (var (protocol, plain, tls) in new[] { (MailProtocol.Imap, _ports.Imap, _ports.Imaps), (MailProtocol.Pop3, _ports.Pop3, _ports.Pop3s) })
@@ -37,11 +37,11 @@ public sealed class DovecotTests
     }
 
     [SkippableFact]
-    public async Task Imap_and_pop3_with_login_go_through_their_states_in_both_forms_of_TLS()
+    public async Task Imap_and_pop3_checks_follow_the_server_state_with_starttls_and_implicit_TLS()
     {
         using var dovecot = _ports.Start();
         var (imap, pop3) = (Mail(MailProtocol.Imap, TlsUse.StartTls, dovecot.Tls, Good), Mail(MailProtocol.Pop3, TlsUse.StartTls, dovecot.Tls, Good));
-        await dovecot.GoesThroughItsStatesAsync(
+        await dovecot.AssertStateTransitionsAsync(
             (_ports.Imap, imap, ProbeCode.L7OK, ProbeCode.L7TOUT),
             (_ports.Imaps, imap with { Use = TlsUse.Implicit }, ProbeCode.L7OK, ProbeCode.L6TOUT),
             (_ports.Pop3, pop3, ProbeCode.L7OK, ProbeCode.L7TOUT),

@@ -10,7 +10,10 @@ public sealed class GrpcTests
 {
     private const string Package = "/usr/lib/python3/dist-packages/grpc/__init__.py";
 
-    /// <summary>A health service on one port in the clear and on one with TLS, and a server without any service. Messages are bytes: field 1 is the service's name, or its health.</summary>
+    /// <summary>
+    /// Runs a health service on a plaintext port and on a TLS port, and a second server with no services. Messages are raw bytes: field 1
+    /// is the service name or its health status.
+    /// </summary>
     private const string Server = """
         import grpc, sys
         from concurrent import futures
@@ -38,22 +41,22 @@ public sealed class GrpcTests
     private readonly int _empty = FreePort();
 
     [SkippableFact]
-    public async Task Grpc_goes_through_its_states()
+    public async Task Grpc_check_follows_the_server_state()
     {
         using var service = Prepare(Package, "python3-grpcio");
         string[] ports = [.. new[] { _clear, _tls, _empty }.Select(port => port.ToString(CultureInfo.InvariantCulture))];
         service.Start([_clear, _tls, _empty], "/usr/bin/python3", ["-c", Server, .. ports, service.CertificateFile, service.KeyFile]);
 
-        await SaysAsync("SERVING", _clear, new GrpcProbeSettings("", null));
-        await SaysAsync("NOT_SERVING", _clear, new GrpcProbeSettings("shop.Cart", null));
-        await SaysAsync("NOT_FOUND: unknown service", _clear, new GrpcProbeSettings("shop.Lost", null));
-        await SaysAsync("UNIMPLEMENTED: Method not found!", _empty, new GrpcProbeSettings("", null));
-        await SaysAsync("NOT_SERVING", _tls, new GrpcProbeSettings("shop.Cart", service.Tls));
+        await ExpectDetailAsync("SERVING", _clear, new GrpcProbeSettings("", null));
+        await ExpectDetailAsync("NOT_SERVING", _clear, new GrpcProbeSettings("shop.Cart", null));
+        await ExpectDetailAsync("NOT_FOUND: unknown service", _clear, new GrpcProbeSettings("shop.Lost", null));
+        await ExpectDetailAsync("UNIMPLEMENTED: Method not found!", _empty, new GrpcProbeSettings("", null));
+        await ExpectDetailAsync("NOT_SERVING", _tls, new GrpcProbeSettings("shop.Cart", service.Tls));
         await ExpectAsync(ProbeCode.L6RSP, _tls, new GrpcProbeSettings("", service.Tls with { CaFile = null }));
-        await service.GoesThroughItsStatesAsync(
+        await service.AssertStateTransitionsAsync(
             (_clear, new GrpcProbeSettings("", null), ProbeCode.L7OK, ProbeCode.L7TOUT),
             (_tls, new GrpcProbeSettings("", service.Tls), ProbeCode.L7OK, ProbeCode.L6TOUT));
     }
 
-    private static async Task SaysAsync(string detail, int port, GrpcProbeSettings settings) => Assert.Equal(detail, (await ProbeAsync(port, settings)).Detail);
+    private static async Task ExpectDetailAsync(string detail, int port, GrpcProbeSettings settings) => Assert.Equal(detail, (await ProbeAsync(port, settings)).Detail);
 }

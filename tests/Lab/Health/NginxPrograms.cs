@@ -4,8 +4,8 @@ internal static class NginxPrograms
 {
     extension(RealService nginx)
     {
-        /// <summary>Starts nginx, which keeps all its files in the service's folder and logs no requests.</summary>
-        /// <param name="http">What is special of its block <c>http</c>.</param>
+        /// <summary>Starts nginx with all its files in the service's folder and without an access log.</summary>
+        /// <param name="http">Additional content for the <c>http</c> block.</param>
         public void StartNginx(int[] ports, string http)
         {
             var file = nginx.Write("nginx.conf", $$"""

@@ -12,7 +12,7 @@ public sealed class NginxTests
     private readonly int _proxied = FreePort();
 
     [SkippableFact]
-    public async Task Http_and_https_go_through_their_states()
+    public async Task Http_and_https_checks_follow_the_server_state()
     {
         using var nginx = StartNginx();
         await ExpectAsync(ProbeCode.L7STS, _http, Get("/missing"));
@@ -23,7 +23,7 @@ public sealed class NginxTests
         await ExpectAsync(ProbeCode.L7OK, _http, Get("/missing") with { Statuses = [new(200, 299), new(404, 404)] });
         await ExpectAsync(ProbeCode.L4OK, _http, new TcpProbeSettings());
         await ExpectAsync(ProbeCode.L6RSP, _http, new TlsProbeSettings(nginx.Tls));
-        // Each side waits for the other's first word.
+        // Each side waits for the other to send first.
         await ExpectAsync(ProbeCode.L7TOUT, _http, new MailProbeSettings(MailProtocol.Smtp, "lb", TlsUse.None, null, null), timeoutMilliseconds: 1000);
         foreach (var header in new[] { ProxyHeader.Version1, ProxyHeader.Version2 })
             await ExpectAsync(ProbeCode.L7OK, _proxied, Get("/") with { Tls = nginx.Tls }, header: header);
@@ -33,7 +33,7 @@ public sealed class NginxTests
         await ExpectAsync(ProbeCode.L6RSP, _https, https with { Tls = nginx.Tls with { CaFile = null } });
         await ExpectAsync(ProbeCode.L6RSP, _https, https with { Tls = nginx.Tls with { Sni = "www.example.org" } });
         await ExpectAsync(ProbeCode.L7STS, _https, Get("/missing") with { Tls = nginx.Tls });
-        await nginx.GoesThroughItsStatesAsync(
+        await nginx.AssertStateTransitionsAsync(
             (_http, Get("/"), ProbeCode.L7OK, ProbeCode.L7TOUT),
             (_https, https, ProbeCode.L7OK, ProbeCode.L6TOUT),
             (_https, new TlsProbeSettings(nginx.Tls), ProbeCode.L6OK, ProbeCode.L6TOUT));

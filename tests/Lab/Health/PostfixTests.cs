@@ -4,7 +4,7 @@ using static HaActors.Lab.Tests.Health.RealService;
 
 namespace HaActors.Lab.Tests.Health;
 
-/// <summary>smtp checks against Postfix: plain, STARTTLS, TLS from the first byte, and submission with a login that Dovecot judges.</summary>
+/// <summary>smtp checks against Postfix: plain, STARTTLS, implicit TLS, and submission with a login that Dovecot verifies.</summary>
 public sealed class PostfixTests
 {
     private static readonly Login Good = new("probe", "secret");
@@ -16,7 +16,7 @@ public sealed class PostfixTests
     private readonly Dovecot _dovecot = new();
 
     [SkippableFact]
-    public async Task Every_form_of_a_check_finds_it_well()
+    public async Task Each_check_variant_returns_the_expected_code()
     {
         using var dovecot = _dovecot.Start();
         using var postfix = StartPostfix();
@@ -26,7 +26,7 @@ public sealed class PostfixTests
         await ExpectAsync(ProbeCode.L7OK, _submission, startTls with { Login = Good });
         await ExpectAsync(ProbeCode.L7OK, _smtps, implicitTls with { Login = Good });
         await ExpectAsync(ProbeCode.L7STS, _submission, startTls with { Login = new Login("probe", "wrong") });
-        // Neither is there a login without TLS.
+        // Login without TLS fails as well.
         await ExpectAsync(ProbeCode.L7STS, _submission, Smtp() with { Login = Good });
         await ExpectAsync(ProbeCode.L7STS, _smtp, Smtp() with { Login = Good });
         await ExpectAsync(ProbeCode.L6RSP, _smtp, startTls with { Tls = postfix.Tls with { CaFile = null } });
@@ -38,11 +38,11 @@ public sealed class PostfixTests
     }
 
     [SkippableFact]
-    public async Task Smtp_and_submission_go_through_their_states()
+    public async Task Smtp_and_submission_checks_follow_the_server_state()
     {
         using var dovecot = _dovecot.Start();
         using var postfix = StartPostfix();
-        await postfix.GoesThroughItsStatesAsync(
+        await postfix.AssertStateTransitionsAsync(
             (_smtp, Smtp(), ProbeCode.L7OK, ProbeCode.L7TOUT),
             (_submission, Smtp(TlsUse.StartTls, postfix.Tls) with { Login = Good }, ProbeCode.L7OK, ProbeCode.L7TOUT),
             (_smtps, Smtp(TlsUse.Implicit, postfix.Tls) with { Login = Good }, ProbeCode.L7OK, ProbeCode.L6TOUT));

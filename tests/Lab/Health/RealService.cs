@@ -10,13 +10,15 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Health;
 
-/// <summary>A server program of Debian's on loopback, with a folder, ports and a certificate of its own; gone with the test.</summary>
+/// <summary>
+/// A server from a Debian package, running on loopback with its own folder, ports and certificate. It is removed when the test ends.
+/// </summary>
 internal sealed class RealService : IDisposable
 {
     private const int SigStop = 19;     // asm-generic/signal.h
     private const int SigContinue = 18;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private Process? _process;
     private Action _start = () => throw new InvalidOperationException("never started");
@@ -24,7 +26,7 @@ internal sealed class RealService : IDisposable
     private RealService(string name)
     {
         Folder = Directory.CreateTempSubdirectory($"ha-{name}-").FullName;
-        // The server's unprivileged users must get in.
+        // The server's unprivileged users need access.
         Shell.Run("chmod", "755", Folder);
         WriteCertificate();
     }
@@ -35,12 +37,12 @@ internal sealed class RealService : IDisposable
 
     public string KeyFile => Path.Combine(Folder, "key.pem");
 
-    /// <summary>TLS that trusts this server's certificate alone.</summary>
+    /// <summary>TLS settings that trust only this server's certificate.</summary>
     public TlsSettings Tls => new(null, true, CertificateFile, TimeSpan.Zero);
 
     private string Log => Path.Combine(Folder, "log");
 
-    /// <summary>Skips the test, saying why, where the program is missing or may not be run.</summary>
+    /// <summary>Creates the service, or skips the test with a reason if the program is missing or the user is not root.</summary>
     public static RealService Prepare(string program, string package)
     {
         Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
@@ -48,7 +50,7 @@ internal sealed class RealService : IDisposable
         return new RealService(package);
     }
 
-    /// <summary>A port of loopback for a program that is yet to start.</summary>
+    /// <summary>Returns a free loopback port for a program that has not started yet.</summary>
     public static int FreePort() => TestPorts.Next();
 
     public string Write(string file, string text)
@@ -70,8 +72,8 @@ internal sealed class RealService : IDisposable
     {
         _process?.Dispose();
         _process = Shell.Start(Log, program, arguments);
-        var end = DateTime.UtcNow + Patience;
-        while (!ports.All(Listens))
+        var end = DateTime.UtcNow + WaitTimeout;
+        while (!ports.All(IsListening))
         {
             if (_process.HasExited || DateTime.UtcNow > end)
                 throw new InvalidOperationException($"{program} does not listen: {(File.Exists(Log) ? File.ReadAllText(Log) : "")}");
@@ -79,7 +81,7 @@ internal sealed class RealService : IDisposable
         }
     }
 
-    /// <summary>SIGSTOP to the server and all its processes: the kernel goes on accepting connections for it.</summary>
+    /// <summary>Sends SIGSTOP to all processes of the server. The kernel continues to accept connections for it.</summary>
     public void Hang() => SignalAll(SigStop);
 
     public void Continue() => SignalAll(SigContinue);
@@ -87,9 +89,9 @@ internal sealed class RealService : IDisposable
     public void Kill()
     {
         var all = SignalAll(LabNative.SigKill);
-        Assert.True(_process!.WaitForExit(Patience));
+        Assert.True(_process!.WaitForExit(WaitTimeout));
         // A child that is still dying keeps the port open.
-        Assert.True(SpinWait.SpinUntil(() => !all.Any(Runs), Patience));
+        Assert.True(SpinWait.SpinUntil(() => !all.Any(IsRunning), WaitTimeout));
     }
 
     public static Task<ProbeResult> ProbeAsync(
@@ -108,25 +110,25 @@ internal sealed class RealService : IDisposable
         Assert.True(code == result.Code, $"{settings}: {result.Code} instead of {code}: {result.Detail}");
     }
 
-    /// <summary>Waits until a probe says so: a port may be open before the service is ready.</summary>
-    public static async Task ComesUpAsync(int port, ProbeSettings settings)
+    /// <summary>Waits until a probe succeeds. The port may be open before the service is ready.</summary>
+    public static async Task WaitUntilUpAsync(int port, ProbeSettings settings)
     {
-        var end = DateTime.UtcNow + Patience;
+        var end = DateTime.UtcNow + WaitTimeout;
         while ((await ProbeAsync(port, settings)).Code != ProbeCode.L7OK && DateTime.UtcNow < end)
             await Task.Delay(100);
     }
 
-    /// <inheritdoc cref="StateSeries.Run"/>
-    public Task GoesThroughItsStatesAsync(int port, ProbeSettings settings, ProbeCode up, ProbeCode hung) => GoesThroughItsStatesAsync((port, settings, up, hung));
+    /// <inheritdoc cref="ServiceFaultScenario.Run"/>
+    public Task AssertStateTransitionsAsync(int port, ProbeSettings settings, ProbeCode up, ProbeCode hung) => AssertStateTransitionsAsync((port, settings, up, hung));
 
-    /// <inheritdoc cref="StateSeries.Run"/>
-    public Task GoesThroughItsStatesAsync(params (int Port, ProbeSettings Settings, ProbeCode Up, ProbeCode Hung)[] checks)
+    /// <inheritdoc cref="ServiceFaultScenario.Run"/>
+    public Task AssertStateTransitionsAsync(params (int Port, ProbeSettings Settings, ProbeCode Up, ProbeCode Hung)[] checks)
     {
-        new StateSeries(this, checks).Run();
+        new ServiceFaultScenario(this, checks).Run();
         return Task.CompletedTask;
     }
 
-    /// <summary>Starts it once more, after <see cref="Kill"/>.</summary>
+    /// <summary>Starts the server again after <see cref="Kill"/>.</summary>
     public void Restart() => _start();
 
     public void Dispose()
@@ -137,7 +139,7 @@ internal sealed class RealService : IDisposable
         Directory.Delete(Folder, recursive: true);
     }
 
-    private static bool Listens(int port)
+    private static bool IsListening(int port)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -173,9 +175,9 @@ internal sealed class RealService : IDisposable
 
     private static int ParentOf(int id) => int.Parse(Stat(id)[1], CultureInfo.InvariantCulture);
 
-    private static bool Runs(int id) => Stat(id)[0] is not ("Z" or "X");
+    private static bool IsRunning(int id) => Stat(id)[0] is not ("Z" or "X");
 
-    /// <summary>proc(5), stat: the fields after the name in parentheses, of which state and parent come first.</summary>
+    /// <summary>Returns the fields of /proc/PID/stat after the name in parentheses, starting with state and parent. See proc(5).</summary>
     private static string[] Stat(int id)
     {
         try
@@ -192,7 +194,7 @@ internal sealed class RealService : IDisposable
     private void WriteCertificate()
     {
         using var key = RSA.Create(2048);
-        using var certificate = TestAuthority.SelfSigned("lab.test", TimeSpan.FromDays(30), key);
+        using var certificate = TestCa.SelfSigned("lab.test", TimeSpan.FromDays(30), key);
         File.WriteAllText(CertificateFile, certificate.ExportCertificatePem());
         File.WriteAllText(KeyFile, key.ExportPkcs8PrivateKeyPem());
     }

@@ -14,7 +14,7 @@ public sealed class RedisTests
     private readonly int _tls = FreePort();
 
     [SkippableFact]
-    public async Task Redis_goes_through_its_states()
+    public async Task Redis_check_follows_the_server_state()
     {
         using var redis = Prepare("/usr/bin/redis-server", "redis-server");
         redis.Start(
@@ -30,23 +30,23 @@ public sealed class RedisTests
         await ExpectAsync(
             ProbeCode.L7TOUT, _port, new ScriptProbeSettings([Send("PING\r\n"), Expect("+PONG\r\n")], null), timeoutMilliseconds: 1000);
         await ExpectAsync(ProbeCode.L6RSP, _tls, new RedisProbeSettings(null, "secret", redis.Tls with { CaFile = null }));
-        await redis.GoesThroughItsStatesAsync(
+        await redis.AssertStateTransitionsAsync(
             (_port, new RedisProbeSettings(null, "secret", null), ProbeCode.L7OK, ProbeCode.L7TOUT),
             (_tls, new RedisProbeSettings(null, "secret", redis.Tls), ProbeCode.L7OK, ProbeCode.L6TOUT));
     }
 
     [SkippableFact]
-    public async Task Server_that_hangs_until_its_queue_is_full_is_L4TOUT()
+    public async Task Hung_server_with_a_full_accept_queue_is_L4TOUT()
     {
         using var redis = Prepare("/usr/bin/redis-server", "redis-server");
         redis.Start(
             [_port], "/usr/bin/redis-server", "--port", _port.ToString(CultureInfo.InvariantCulture), "--bind", "127.0.0.1",
             "--save", "", "--dir", redis.Folder, "--tcp-backlog", "1");
-        // It has answered, so it has taken all who came before: its queue is empty when it stops.
-        await ComesUpAsync(_port, new RedisProbeSettings(null, null, null));
+        // A reply proves that Redis has accepted all earlier connections, so its accept queue is empty when it stops.
+        await WaitUntilUpAsync(_port, new RedisProbeSettings(null, null, null));
         redis.Hang();
         var waiting = Enumerable.Range(0, 4).Select(_ => new TcpClient()).ToArray();
-        // The kernel takes as many as it was told to, and one more; it drops the SYNs of the others.
+        // The kernel queues backlog + 1 connections and drops further SYNs.
         foreach (var client in waiting[..2])
             await client.ConnectAsync(IPAddress.Loopback, _port);
         _ = Array.ConvertAll(waiting[2..], client => client.ConnectAsync(IPAddress.Loopback, _port));
@@ -55,7 +55,7 @@ public sealed class RedisTests
 
         Array.ForEach(waiting, client => client.Dispose());
         redis.Continue();
-        await ComesUpAsync(_port, new RedisProbeSettings(null, null, null));
+        await WaitUntilUpAsync(_port, new RedisProbeSettings(null, null, null));
         await ExpectAsync(ProbeCode.L7OK, _port, new RedisProbeSettings(null, null, null));
     }
 

@@ -2,7 +2,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Health;
 
-/// <summary>A machine that has no port left to connect to a server from: that is its own trouble, and not the server's.</summary>
+/// <summary>Tests source port exhaustion. It is a fault of the node and must not count against the server.</summary>
 public sealed class ShortageTests
 {
     private const string Host = "a";
@@ -15,10 +15,10 @@ public sealed class ShortageTests
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("s", $"{Server}/24"));
         using var node = Start("inter = 100ms");
         SetPorts("50000 50000");
-        var held = AmongChecks();
+        var held = OccupyOnlyPort();
         Until(() => Row(node)["check"].StartsWith("SOCKERR", StringComparison.Ordinal), "the checks have no port");
 
-        // Three failures would be down.
+        // Long enough for three failed checks, which would mark the server down.
         Thread.Sleep(1000);
         Assert.Equal("up", Row(node)["state"]);
         SetPorts("32768 60999");
@@ -28,22 +28,22 @@ public sealed class ShortageTests
     }
 
     [SkippableFact]
-    public void Clients_that_find_no_port_are_told_of_and_do_not_bring_the_server_down()
+    public void Port_exhaustion_for_clients_is_reported_and_does_not_mark_the_server_down()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("s", $"{Server}/24"));
-        // One failure would be down, and no check would bring it up again.
+        // A single failure would mark the server down, and no check would bring it up again.
         using var node = Start("inter = 1h, observe = layer4, error-limit = 1, on-error = mark-down");
         SetPorts("50000 50000");
         var held = new LongConnection(Host, Server, 8081);
 
-        Assert.True(new LongConnection("s", Address, 80).IsReset());
-        Assert.Null(new LongConnection("s", Address, 81).End());
+        Assert.True(new LongConnection("s", Address, 80).WaitForReset());
+        Assert.Null(new LongConnection("s", Address, 81).CompleteRequest());
         Until(() => File.ReadAllText(node.Log).Contains("app/s1: this node has no free ports", StringComparison.Ordinal), "the log tells of it");
         Until(() => node.Pbm("events", "tail", "-about", "app/s1").Output.Contains("no free ports", StringComparison.Ordinal), "an event tells of it");
 
         SetPorts("32768 60999");
-        Assert.Equal("s1", new LongConnection("s", Address, 80).End());
-        Assert.Equal("s1", new LongConnection("s", Address, 81).End());
+        Assert.Equal("s1", new LongConnection("s", Address, 80).CompleteRequest());
+        Assert.Equal("s1", new LongConnection("s", Address, 81).CompleteRequest());
         Assert.Equal("up", Row(node)["state"]);
         Assert.True(held.IsAlive());
         Assert.Equal(0, node.Stop());
@@ -65,8 +65,8 @@ public sealed class ShortageTests
         return node;
     }
 
-    /// <summary>A connection that takes the only port as soon as no check has it.</summary>
-    private static LongConnection AmongChecks()
+    /// <summary>Opens a connection on the only source port as soon as no check is using it.</summary>
+    private static LongConnection OccupyOnlyPort()
     {
         LongConnection? held = null;
         Until(
@@ -78,7 +78,7 @@ public sealed class ShortageTests
                 }
                 catch (LabException)
                 {
-                    // A check was there first.
+                    // A check is using the port.
                 }
 
                 return held is not null;

@@ -14,7 +14,7 @@ public sealed class SlapdTests
     private readonly int _ldaps = FreePort();
 
     [SkippableFact]
-    public async Task Ldap_goes_through_its_states()
+    public async Task Ldap_check_follows_the_server_state()
     {
         using var slapd = StartSlapd();
         var admin = new LdapProbeSettings("cn=admin,dc=example,dc=org", "secret", TlsUse.None, null);
@@ -24,7 +24,7 @@ public sealed class SlapdTests
         await ExpectAsync(ProbeCode.L7OK, _ldaps, admin with { Use = TlsUse.Implicit, Tls = slapd.Tls });
         await ExpectAsync(ProbeCode.L6RSP, _ldap, admin with { Use = TlsUse.StartTls, Tls = slapd.Tls with { CaFile = null } });
         await ExpectAsync(ProbeCode.L6RSP, _ldaps, Anonymous with { Use = TlsUse.Implicit, Tls = slapd.Tls with { Sni = "www.example.org" } });
-        await slapd.GoesThroughItsStatesAsync(
+        await slapd.AssertStateTransitionsAsync(
             (_ldap, Anonymous, ProbeCode.L7OK, ProbeCode.L7TOUT),
             (_ldap, admin with { Use = TlsUse.StartTls, Tls = slapd.Tls }, ProbeCode.L7OK, ProbeCode.L7TOUT),
             (_ldaps, admin with { Use = TlsUse.Implicit, Tls = slapd.Tls }, ProbeCode.L7OK, ProbeCode.L6TOUT));

@@ -12,24 +12,24 @@ public sealed class UnboundTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Dns_goes_through_its_states(bool overTcp)
+    public async Task Dns_check_follows_the_server_state(bool overTcp)
     {
         using var unbound = StartUnbound();
-        await ExpectAsync(ProbeCode.L7OK, _port, Ask("www.test.lan", DnsType.A, overTcp, "192.0.2.7"));
-        await ExpectAsync(ProbeCode.L7RSP, _port, Ask("www.test.lan", DnsType.A, overTcp, "192.0.2.8"));
-        await ExpectAsync(ProbeCode.L7OK, _port, Ask("www.test.lan", DnsType.AAAA, overTcp, "2001:db8::7"));
-        await ExpectAsync(ProbeCode.L7OK, _port, Ask("test.lan", DnsType.MX, overTcp, "mx.test.lan"));
-        await ExpectAsync(ProbeCode.L7OK, _port, Ask("test.lan", DnsType.TXT, overTcp, "all well"));
-        await ExpectAsync(ProbeCode.L7OK, _port, Ask("_ldap._tcp.test.lan", DnsType.SRV, overTcp, "www.test.lan"));
-        await ExpectAsync(ProbeCode.L7STS, _port, Ask("nothing.test.lan", DnsType.A, overTcp, ""));
-        await ExpectAsync(ProbeCode.L7OK, _port, Ask("nothing.test.lan", DnsType.A, overTcp, "") with { Rcodes = [DnsRcode.NxDomain] });
-        await ExpectAsync(ProbeCode.L7STS, _port, Ask("refused.lan", DnsType.A, overTcp, ""));
-        // Longer than a datagram: asked for again over TCP.
-        await ExpectAsync(ProbeCode.L7OK, _port, Ask("many.test.lan", DnsType.A, overTcp, "192.0.2.60"));
-        await unbound.GoesThroughItsStatesAsync(_port, Ask("www.test.lan", DnsType.A, overTcp, "192.0.2.7"), ProbeCode.L7OK, ProbeCode.L7TOUT);
+        await ExpectAsync(ProbeCode.L7OK, _port, Query("www.test.lan", DnsType.A, overTcp, "192.0.2.7"));
+        await ExpectAsync(ProbeCode.L7RSP, _port, Query("www.test.lan", DnsType.A, overTcp, "192.0.2.8"));
+        await ExpectAsync(ProbeCode.L7OK, _port, Query("www.test.lan", DnsType.AAAA, overTcp, "2001:db8::7"));
+        await ExpectAsync(ProbeCode.L7OK, _port, Query("test.lan", DnsType.MX, overTcp, "mx.test.lan"));
+        await ExpectAsync(ProbeCode.L7OK, _port, Query("test.lan", DnsType.TXT, overTcp, "all well"));
+        await ExpectAsync(ProbeCode.L7OK, _port, Query("_ldap._tcp.test.lan", DnsType.SRV, overTcp, "www.test.lan"));
+        await ExpectAsync(ProbeCode.L7STS, _port, Query("nothing.test.lan", DnsType.A, overTcp, ""));
+        await ExpectAsync(ProbeCode.L7OK, _port, Query("nothing.test.lan", DnsType.A, overTcp, "") with { Rcodes = [DnsRcode.NxDomain] });
+        await ExpectAsync(ProbeCode.L7STS, _port, Query("refused.lan", DnsType.A, overTcp, ""));
+        // The reply does not fit in a datagram, so the query is repeated over TCP.
+        await ExpectAsync(ProbeCode.L7OK, _port, Query("many.test.lan", DnsType.A, overTcp, "192.0.2.60"));
+        await unbound.AssertStateTransitionsAsync(_port, Query("www.test.lan", DnsType.A, overTcp, "192.0.2.7"), ProbeCode.L7OK, ProbeCode.L7TOUT);
     }
 
-    private static DnsProbeSettings Ask(string name, DnsType type, bool overTcp, string answer) => new(name, type, [DnsRcode.NoError], answer, overTcp);
+    private static DnsProbeSettings Query(string name, DnsType type, bool overTcp, string answer) => new(name, type, [DnsRcode.NoError], answer, overTcp);
 
     private RealService StartUnbound()
     {

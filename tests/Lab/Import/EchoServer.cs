@@ -4,7 +4,7 @@ using System.Text;
 
 namespace HaActors.Lab.Tests.Import;
 
-/// <summary>A web server whose answers say who it is and what it was asked.</summary>
+/// <summary>A web server that responds with its name and the request that it received.</summary>
 internal sealed class EchoServer : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -26,7 +26,7 @@ internal sealed class EchoServer : IDisposable
         try
         {
             while (true)
-                _ = AnswerAsync(await _listener.AcceptTcpClientAsync());
+                _ = RespondAsync(await _listener.AcceptTcpClientAsync());
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -34,7 +34,7 @@ internal sealed class EchoServer : IDisposable
         }
     }
 
-    private async Task AnswerAsync(TcpClient client)
+    private async Task RespondAsync(TcpClient client)
     {
         using var owned = client;
         try
@@ -45,7 +45,7 @@ internal sealed class EchoServer : IDisposable
                 var fields = new List<string>();
                 while (await reader.ReadLineAsync() is { Length: > 0 } field)
                     fields.Add(field);
-                var body = $"{_name}\n{line}\n{Asking.Sorted(fields)}\n";
+                var body = $"{_name}\n{line}\n{CaseRequest.NormalizeHeaders(fields)}\n";
                 await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
                     $"HTTP/1.1 200 OK\r\nX-Server: {_name}\r\nServer: echo\r\nContent-Type: text/plain\r\nX-Powered-By: echo\r\nContent-Length: {body.Length}\r\n\r\n{(line.StartsWith("HEAD", StringComparison.Ordinal) ? "" : body)}"));
                 if (fields.Contains("Connection: close", StringComparer.OrdinalIgnoreCase))
@@ -54,7 +54,7 @@ internal sealed class EchoServer : IDisposable
         }
         catch (IOException)
         {
-            // The proxy had enough.
+            // The proxy closed the connection.
         }
     }
 }

@@ -11,37 +11,37 @@ using HaActors.Net.Proxy;
 namespace HaActors.Lab.Tests.Import;
 
 /// <summary>
-/// One configuration of HAProxy in Debian's HAProxy and, imported, in our data plane, both before the same servers. Addresses in the file may be any:
-/// each port of a bind and each address of a server gets one of loopback in its place.
+/// Runs one HAProxy configuration in Debian's HAProxy and, after import, in our data plane, with the same servers. The file may use any
+/// addresses: each bind port and server address is replaced by a loopback endpoint.
 /// </summary>
 internal sealed partial class SideBySide : IDisposable
 {
     private readonly RealService _haproxy = RealService.Prepare("/usr/sbin/haproxy", "haproxy");
     private readonly Dictionary<string, EchoServer> _servers = [];
-    private readonly Dictionary<int, int> _theirs = [];
-    private readonly Dictionary<int, int> _ours = [];
+    private readonly Dictionary<int, int> _haproxyPorts = [];
+    private readonly Dictionary<int, int> _dataPlanePorts = [];
     private readonly DataPlane _plane = new(1);
 
     public SideBySide(string text)
     {
         var pem = _haproxy.Write("site.pem", File.ReadAllText(_haproxy.CertificateFile) + "\n" + File.ReadAllText(_haproxy.KeyFile));
         text = text.Replace("/etc/haproxy/site.pem", pem).Replace("/etc/haproxy/", _haproxy.Folder + "/");
-        foreach (Match file in Extra().Matches(text))
+        foreach (Match file in EmbeddedFile().Matches(text))
             _haproxy.Write(file.Groups[1].Value, file.Groups[2].Value.Replace("#| ", "").Replace("#|", "").ReplaceLineEndings(file.Groups[1].Value.EndsWith(".http", StringComparison.Ordinal) ? "\r\n" : "\n"));
-        StartTheirs(text);
-        Remarks = StartOurs(_haproxy.Write("haproxy.cfg", text));
+        StartHaproxy(text);
+        Warnings = StartDataPlane(_haproxy.Write("haproxy.cfg", text));
     }
 
-    /// <summary>What the import said, without the folder of its file.</summary>
-    public string Remarks { get; }
+    /// <summary>The warnings of the import, without the file path.</summary>
+    public string Warnings { get; }
 
-    /// <summary>What both answer, HAProxy first.</summary>
-    public (string Theirs, string Ours) Ask(Asking asking)
+    /// <summary>Sends the request to both proxies and returns their responses, HAProxy's first.</summary>
+    public (string Theirs, string Ours) Send(CaseRequest request)
     {
-        var port = _theirs[asking.Url.Port];
-        // Rules may tell the port, which the import knows as it stands in the file.
-        var ours = _ours.TryGetValue(asking.Url.Port, out var own) ? own : (int?)null;
-        return (asking.Ask(port).Replace($"{port}", $"{asking.Url.Port}"), asking.Ask(ours).Replace($"{ours ?? -1}", $"{asking.Url.Port}"));
+        var port = _haproxyPorts[request.Url.Port];
+        // Rules may put the port in the response, and the import only knows the port written in the file.
+        var ours = _dataPlanePorts.TryGetValue(request.Url.Port, out var own) ? own : (int?)null;
+        return (request.Send(port).Replace($"{port}", $"{request.Url.Port}"), request.Send(ours).Replace($"{ours ?? -1}", $"{request.Url.Port}"));
     }
 
     public void Dispose()
@@ -52,17 +52,17 @@ internal sealed partial class SideBySide : IDisposable
             server.Dispose();
     }
 
-    private void StartTheirs(string text)
+    private void StartHaproxy(string text)
     {
         text = Bind().Replace(text, bind =>
         {
             var port = int.Parse(bind.Groups[2].Value);
-            if (!_theirs.TryGetValue(port, out var own))
-                _theirs[port] = own = RealService.FreePort();
+            if (!_haproxyPorts.TryGetValue(port, out var own))
+                _haproxyPorts[port] = own = RealService.FreePort();
             return $"{bind.Groups[1].Value}127.0.0.1:{own}";
         });
         text = Server().Replace(text, server => $"{server.Groups[1].Value}{EndpointOf(server.Groups[2].Value)}");
-        _haproxy.Start([.. _theirs.Values], "haproxy", "-db", "-f", _haproxy.Write("theirs.cfg", text));
+        _haproxy.Start([.. _haproxyPorts.Values], "haproxy", "-db", "-f", _haproxy.Write("theirs.cfg", text));
     }
 
     private IPEndPoint EndpointOf(string address)
@@ -72,7 +72,7 @@ internal sealed partial class SideBySide : IDisposable
         return server.Endpoint;
     }
 
-    private string StartOurs(string file)
+    private string StartDataPlane(string file)
     {
         using var output = new StringWriter();
         using var errors = new StringWriter();
@@ -83,18 +83,18 @@ internal sealed partial class SideBySide : IDisposable
         var services = read.Settings!.Services;
         foreach (var backend in services.Backends)
         {
-            _plane.ReplacePool(PoolRules.PoolOf(backend, backend.Servers.Select(server => new ServerCandidate(
+            _plane.ReplacePool(PoolBuilder.PoolOf(backend, backend.Servers.Select(server => new ServerCandidate(
                 server with { Port = EndpointOf(server.Address).Port }, HealthState.Up, IPAddress.Loopback, server.Disabled ? AdminState.Maint : AdminState.Ready, server.Weight)), IPAddress.Loopback));
         }
 
         foreach (var frontend in services.Frontends)
         {
-            // What listens on loopback only is closed to strangers.
+            // A bind on loopback is not reachable by external clients.
             var open = frontend.Binds.Where(bind => !IPAddress.IsLoopback(bind.Address)).Select(bind => bind.Port).Distinct().ToArray();
             foreach (var port in open)
-                _ours[port] = RealService.FreePort();
+                _dataPlanePorts[port] = RealService.FreePort();
             if (open.Length > 0)
-                _plane.OpenFrontend(frontend with { Binds = [.. open.Select(port => new IPEndPoint(IPAddress.Loopback, _ours[port]))] });
+                _plane.OpenFrontend(frontend with { Binds = [.. open.Select(port => new IPEndPoint(IPAddress.Loopback, _dataPlanePorts[port]))] });
         }
 
         return errors.ToString().Replace(file + ":", "");
@@ -106,7 +106,7 @@ internal sealed partial class SideBySide : IDisposable
     [GeneratedRegex(@"(?m)^(\s*server\s+\S+\s+)([0-9.]+:\d+)")]
     private static partial Regex Server();
 
-    /// <summary>Files that a case brings along: <c>#file NAME</c> and lines that begin with <c>#|</c>.</summary>
+    /// <summary>Matches a file embedded in a test case: <c>#file NAME</c> followed by lines that begin with <c>#|</c>.</summary>
     [GeneratedRegex(@"(?m)^#file (\S+)\n((?:#\|.*\n)+)")]
-    private static partial Regex Extra();
+    private static partial Regex EmbeddedFile();
 }

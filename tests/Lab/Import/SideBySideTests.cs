@@ -1,8 +1,9 @@
 namespace HaActors.Lab.Tests.Import;
 
 /// <summary>
-/// Everyday configurations, each a file in Cases with the questions of clients in it: what clients and servers get of the import is what they get of
-/// HAProxy. A line <c># differs: WORDS</c> behind a question says what ours answers instead, and why.
+/// Each file in Cases holds a typical configuration and client requests. Clients and servers must receive the same from the imported
+/// configuration as from HAProxy. A line <c># differs: WORDS</c> after a request gives our expected response and the reason for the
+/// difference.
 /// </summary>
 public sealed class SideBySideTests
 {
@@ -12,7 +13,7 @@ public sealed class SideBySideTests
 
     [SkippableTheory]
     [MemberData(nameof(Cases))]
-    public void Import_answers_as_haproxy_does(string name)
+    public void Imported_configuration_responds_like_haproxy(string name)
     {
         var text = File.ReadAllText(Path.Combine(Folder, $"{name}.cfg"));
         using var both = new SideBySide(text);
@@ -22,12 +23,12 @@ public sealed class SideBySideTests
         {
             if (!lines[i].StartsWith("# ask ", StringComparison.Ordinal))
                 continue;
-            var (theirs, ours) = both.Ask(Asking.Read(lines[i]));
+            var (theirs, ours) = both.Send(CaseRequest.Parse(lines[i]));
             var expected = i + 1 < lines.Length && lines[i + 1].StartsWith("# differs: ", StringComparison.Ordinal) ? lines[i + 1][11..].Split(" (")[0] : null;
             if (expected is null ? theirs != ours : !ours.StartsWith(expected, StringComparison.Ordinal) || theirs == ours)
                 failures.Add($"{lines[i]}\n--- HAProxy\n{theirs}\n--- ours{(expected is null ? "" : $", expected {expected}")}\n{ours}");
         }
 
-        Assert.True(failures.Count == 0, $"{string.Join("\n\n", failures)}\n\n{both.Remarks}");
+        Assert.True(failures.Count == 0, $"{string.Join("\n\n", failures)}\n\n{both.Warnings}");
     }
 }

@@ -4,13 +4,13 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Tests.Install;
 
 /// <summary>
-/// A host of the lab as a machine of its own: a bare Debian 12 with systemd, where packages are installed and services started. It ends with the lab;
-/// what it has written was in memory.
+/// A lab host booted as a minimal Debian 12 system with systemd, for installing packages and starting services. It writes only to memory
+/// and stops with the lab.
 /// </summary>
 internal sealed class DebianMachine : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
-    private static readonly string[] Groups = ["/sys/fs/cgroup/systemd", "/sys/fs/cgroup"];
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
+    private static readonly string[] CgroupRoots = ["/sys/fs/cgroup/systemd", "/sys/fs/cgroup"];
 
     private readonly string _name;
     private readonly string _init;
@@ -21,11 +21,11 @@ internal sealed class DebianMachine : IDisposable
         _init = init;
     }
 
-    /// <summary>Home folder of root on the machine, as others see it.</summary>
+    /// <summary>The path of root's home folder on the machine, as seen from outside.</summary>
     public string Home => PathOf("/root");
 
     /// <param name="tree">See tree.sh.</param>
-    /// <param name="host">Of the lab.</param>
+    /// <param name="host">The name of the lab host.</param>
     public static DebianMachine Boot(string tree, string host)
     {
         var name = LabNetwork.Namespace(host);
@@ -34,17 +34,17 @@ internal sealed class DebianMachine : IDisposable
         Directory.CreateDirectory(folder);
         using var outside = Shell.Start(log, "sh", Script("machine.sh"), tree, folder, name);
         var init = "";
-        LabFixture.Until(() => (init = Children(outside.Id)).Length > 0 && IsUp(new DebianMachine(name, init)), Limit, $"{host} has booted; see {log}");
+        LabFixture.Until(() => (init = Children(outside.Id)).Length > 0 && IsUp(new DebianMachine(name, init)), WaitTimeout, $"{host} has booted; see {log}");
         return new DebianMachine(name, init);
 
         static bool IsUp(DebianMachine machine) => machine.Try("systemctl is-system-running | grep -E 'running|degraded'").Status == 0;
     }
 
-    /// <summary>A script that lies beside the tests.</summary>
+    /// <summary>Returns the path of a script that is deployed with the tests.</summary>
     public static string Script(string name) => Path.Combine(AppContext.BaseDirectory, "Install", name);
 
-    /// <summary>Runs commands as root's shell on the machine would, in its home folder.</summary>
-    /// <returns>What they printed, on either stream.</returns>
+    /// <summary>Runs shell commands as root in root's home folder on the machine.</summary>
+    /// <returns>Standard output and standard error.</returns>
     public string Run(string commands)
     {
         var (status, output) = Try(commands);
@@ -58,15 +58,17 @@ internal sealed class DebianMachine : IDisposable
         return (status, output + error);
     }
 
-    /// <summary>Starts a command that goes on. Its output is in the lab's folder, in a file of the machine's name.</summary>
+    /// <summary>Starts a long-running command. Its output goes to a file named after the machine in the lab's folder.</summary>
     public Process Start(string command) =>
         Shell.Start(Path.Combine(LabNetwork.StateFolder, $"{_name}.log"), "nsenter", Enter($"exec {command}"));
 
     /// <summary>Puts a file into a folder of the machine.</summary>
     public void Copy(string file, string folder) => File.Copy(file, Path.Combine(PathOf(folder), Path.GetFileName(file)));
 
-    /// <summary>From now on <c>scp</c> copies from another machine's configuration as it is now. No ssh is involved, as neither of them runs a server of it.</summary>
-    public void ReachBySsh(string address, DebianMachine other)
+    /// <summary>
+    /// Installs a fake <c>scp</c> that copies from a snapshot of another machine's configuration. Neither machine runs an SSH server.
+    /// </summary>
+    public void FakeScpFrom(string address, DebianMachine other)
     {
         var copy = PathOf($"/srv/{address}/etc");
         Directory.CreateDirectory(copy);
@@ -76,13 +78,13 @@ internal sealed class DebianMachine : IDisposable
         File.SetUnixFileMode(scp, UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 
-    /// <summary>Ends all that runs on it, and removes its control groups.</summary>
+    /// <summary>Kills all processes on the machine and removes its control groups.</summary>
     public void Dispose()
     {
         Shell.Try("kill", "-KILL", _init);
-        var group = Path.Combine(Groups.First(Directory.Exists), _name);
+        var group = Path.Combine(CgroupRoots.First(Directory.Exists), _name);
         LabFixture.Until(
-            () => Shell.Try("find", group, "-depth", "-type", "d", "-delete").Status == 0 || !Directory.Exists(group), Limit, $"{_name} has ended");
+            () => Shell.Try("find", group, "-depth", "-type", "d", "-delete").Status == 0 || !Directory.Exists(group), WaitTimeout, $"{_name} has ended");
     }
 
     private string PathOf(string path) => $"/proc/{_init}/root{path}";

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>The commands of docs/install.md, by the heading that they stand under. It knows which ones a test has taken.</summary>
+/// <summary>The commands in docs/install.md, grouped by heading. Tracks which groups a test has used.</summary>
 internal sealed partial class InstallPage
 {
     private readonly Dictionary<string, string> _commands = [];
@@ -17,16 +17,16 @@ internal sealed partial class InstallPage
         }
     }
 
-    /// <summary>Headings whose commands nobody has taken.</summary>
-    public IEnumerable<string> Left => _commands.Keys;
+    /// <summary>The headings whose commands have not been used.</summary>
+    public IEnumerable<string> UnusedHeadings => _commands.Keys;
 
-    public string Take(string heading) =>
+    public string TakeCommands(string heading) =>
         _commands.Remove(heading, out var commands) ? commands : throw new InvalidOperationException($"docs/install.md: no commands under \"{heading}\"");
 
     [GeneratedRegex("^##+ ", RegexOptions.Multiline)]
     private static partial Regex Heading();
 
-    /// <summary>Configurations are marked as such and are no commands.</summary>
+    /// <summary>Matches command blocks. Configuration blocks have a language tag and do not match.</summary>
     [GeneratedRegex("^```\n(.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Block();
 }

@@ -4,17 +4,17 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>docs/install.md as somebody follows it who has two bare Debian machines: each of its commands runs, in the page's order.</summary>
+/// <summary>Runs every command in docs/install.md, in order, on two minimal Debian machines.</summary>
 [Collection(LongestFirst.Name)]
 public sealed class InstallPageTests
 {
     private const string Vip = "10.0.0.100";
     private const string Tool = "As a .NET tool";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     [SkippableFact]
-    public void Page_leads_from_bare_Debian_to_two_nodes_and_back()
+    public void Documented_commands_install_upgrade_and_remove_a_two_node_cluster()
     {
         LabFixture.Require();
         Skip.IfNot(File.Exists("/usr/sbin/debootstrap"), "needs debootstrap: Debian package debootstrap");
@@ -30,30 +30,30 @@ public sealed class InstallPageTests
 
         // An older version first, so that there is something to upgrade.
         Shell.Run("sh", DebianMachine.Script("older.sh"), deb, h1.Home);
-        var install = page.Take("Install").Split('\n', 2);
+        var install = page.TakeCommands("Install").Split('\n', 2);
         h1.Run(install[0]);
         using (var proxy = h1.Start(install[1].Trim()))
         {
-            Serves("haactors proxy");
-            // Not SIGINT, which a shell has its background jobs ignore, and all that they start.
+            WaitUntilVipIsServed("haactors proxy");
+            // Not SIGINT: a shell makes its background jobs and their children ignore it.
             h1.Run("kill -TERM $(pidof haactors)");
-            Assert.True(proxy.WaitForExit(Limit));
+            Assert.True(proxy.WaitForExit(WaitTimeout));
         }
 
         Assert.DoesNotContain(Vip, LabNetwork.Addresses("h1"));
-        Assert.Contains(Vip, h1.Run(page.Take("First node")));
-        Serves("the first node");
+        Assert.Contains(Vip, h1.Run(page.TakeCommands("First node")));
+        WaitUntilVipIsServed("the first node");
 
         h2.Copy(deb, "/root");
         h2.Run(install[0]);
-        h2.ReachBySsh("10.0.0.11", h1);
-        h2.Run(page.Take("Second node"));
-        LabFixture.Until(() => h1.Run("pbm node show -o json").Split("\"status\":\"up\"").Length == 3, Limit, "both nodes are up");
+        h2.FakeScpFrom("10.0.0.11", h1);
+        h2.Run(page.TakeCommands("Second node"));
+        LabFixture.Until(() => h1.Run("pbm node show -o json").Split("\"status\":\"up\"").Length == 3, WaitTimeout, "both nodes are up");
 
-        Upgrade(h1, deb, page.Take("Upgrade").Split('\n', 2));
-        Remove(h1, page.Take("Remove").Split('\n', 2));
+        Upgrade(h1, deb, page.TakeCommands("Upgrade").Split('\n', 2));
+        Remove(h1, page.TakeCommands("Remove").Split('\n', 2));
         InstallWithoutPackage(h1, h2, tarball, page);
-        Assert.Equal([Tool], page.Left);
+        Assert.Equal([Tool], page.UnusedHeadings);
     }
 
     [SkippableFact]
@@ -64,35 +64,35 @@ public sealed class InstallPageTests
         var folder = Directory.CreateDirectory(Path.Combine(LabNetwork.StateFolder, "tool")).FullName;
         foreach (var package in PackageBuild.MakeTools())
             File.Copy(package, Path.Combine(folder, Path.GetFileName(package)));
-        PackageBuild.Run("env", "-C", folder, "sh", "-ec", new InstallPage(PackageBuild.Page).Take(Tool));
+        PackageBuild.Run("env", "-C", folder, "sh", "-ec", new InstallPage(PackageBuild.Page).TakeCommands(Tool));
         using var proxy = Shell.Start(
             Path.Combine(LabNetwork.StateFolder, "tool.log"),
             "ip", "netns", "exec", LabNetwork.Namespace("h1"),
             Path.Combine(folder, "haactors"), "proxy", "--from", ":80", "--to", "10.0.0.21:8080", "--vip", $"{Vip}/24");
-        Serves("the tool");
+        WaitUntilVipIsServed("the tool");
     }
 
-    /// <summary>A node serves on, by the files that it was started from, until its restart.</summary>
+    /// <summary>A node keeps serving from the old files until it is restarted.</summary>
     private static void Upgrade(DebianMachine machine, string deb, string[] commands)
     {
         const string Running = "readlink /proc/$(systemctl show --property=MainPID --value haactors)/exe";
         machine.Run("rm haactors_*.deb");
         machine.Copy(deb, "/root");
-        var (before, probe) = (machine.Run(Running), ConnectProbe.Start("client", Vip, 80, Limit));
+        var (before, probe) = (machine.Run(Running), ConnectProbe.Start("client", Vip, 80, WaitTimeout));
         machine.Run(commands[0]);
         Assert.Equal(before, machine.Run(Running));
         Assert.Equal(0, probe.Stop().Requests.Lost);
         machine.Run(commands[1]);
         Assert.NotEqual(before, machine.Run(Running));
-        Serves("the upgraded node");
+        WaitUntilVipIsServed("the upgraded node");
     }
 
-    /// <summary>First only configuration, logs and bans stay, then nothing.</summary>
+    /// <summary>The first command leaves only configuration, logs and bans. The second leaves nothing.</summary>
     private static void Remove(DebianMachine machine, string[] commands)
     {
         const string Files = "find / -xdev -name '*haactors*' ! -path '/var/lib/dpkg/*' ! -path \"$PWD/*\"";
         machine.Run(commands[0]);
-        Serves("the other node");
+        WaitUntilVipIsServed("the other node");
         Assert.Empty(machine.Run("pidof haactors || true"));
         Assert.All(machine.Run(Files).Split('\n', StringSplitOptions.RemoveEmptyEntries), file => Assert.Matches("^/(etc|var/lib|var/log)/", file));
         Assert.Contains("cluster.key", machine.Run("ls /etc/haactors"));
@@ -100,25 +100,25 @@ public sealed class InstallPageTests
         Assert.Empty(machine.Run($"{Files}; getent passwd haactors_script || true; getent group haactors || true"));
     }
 
-    /// <summary>From the tar.gz, as the next node of the cluster that is left.</summary>
+    /// <summary>Installs from the tar.gz and joins the remaining cluster.</summary>
     private static void InstallWithoutPackage(DebianMachine machine, DebianMachine other, string tarball, InstallPage page)
     {
         machine.Copy(tarball, "/root");
         machine.Run("mkdir /etc/haactors");
-        machine.ReachBySsh("10.0.0.12", other);
+        machine.FakeScpFrom("10.0.0.12", other);
         machine.Run("scp -p '10.0.0.12:/etc/haactors/cluster.*' /etc/haactors/");
-        machine.Run(page.Take("Other distributions") + page.Take("Under systemd"));
+        machine.Run(page.TakeCommands("Other distributions") + page.TakeCommands("Under systemd"));
         Assert.StartsWith("haactors ", machine.Run("cd /usr/local/lib/haactors-*/haactors && ./haactors version"));
-        LabFixture.Until(() => other.Run("pbm node show -o json").Split("\"status\":\"up\"").Length == 3, Limit, "the node has joined again");
+        LabFixture.Until(() => other.Run("pbm node show -o json").Split("\"status\":\"up\"").Length == 3, WaitTimeout, "the node has joined again");
 
-        var key = page.Take("The cluster's key").Split('\n', 2);
+        var key = page.TakeCommands("The cluster's key").Split('\n', 2);
         machine.Run("rm /etc/haactors/cluster.key");
         machine.Run(key[0]);
-        other.ReachBySsh("10.0.0.11", machine);
+        other.FakeScpFrom("10.0.0.11", machine);
         other.Run(key[1]);
         Assert.Equal(machine.Run("cat /etc/haactors/cluster.key"), other.Run("cat /etc/haactors/cluster.key"));
     }
 
-    private static void Serves(string who) =>
-        LabFixture.Until(() => ConnectProbe.Fetch("client", Vip, 80) is { } body && body.StartsWith('s'), Limit, $"{who} serves {Vip}");
+    private static void WaitUntilVipIsServed(string description) =>
+        LabFixture.Until(() => ConnectProbe.Fetch("client", Vip, 80) is { } body && body.StartsWith('s'), WaitTimeout, $"{description} serves {Vip}");
 }

@@ -6,12 +6,12 @@ namespace HaActors.Lab.Tests.Install;
 /// <summary>Makes the packages of this checkout, as <c>./ha package</c> does, and a Debian tree to install them in.</summary>
 internal static class PackageBuild
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>What tree.sh ends with if no mirror of Debian answers.</summary>
+    /// <summary>The exit status of tree.sh if no Debian mirror is reachable.</summary>
     private const int NoMirror = 75;
 
-    private static string Ending { get; } = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64";
+    private static string DebianArchitecture { get; } = RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "arm64" : "amd64";
 
     private static string Artifacts { get; } = Path.GetDirectoryName(Programs.Folder)!;
 
@@ -19,7 +19,9 @@ internal static class PackageBuild
 
     public static string Page { get; } = Path.Combine(Root, "docs", "install.md");
 
-    /// <summary>A bare Debian 12 that has what the package depends on at hand, but not installed. It is kept for later runs.</summary>
+    /// <summary>
+    /// A minimal Debian 12 tree in which the package's dependencies are available but not installed. It is cached for later runs.
+    /// </summary>
     public static string Tree { get; } = Path.Combine(Artifacts, "debian-12");
 
     /// <returns>The files that were made: the Debian package and the tar.gz.</returns>
@@ -28,8 +30,8 @@ internal static class PackageBuild
         Run(Path.Combine(Root, "ha"), "package");
         return (Only("deb"), Only("tar.gz"));
 
-        // Those of another architecture may lie beside them.
-        static string Only(string ending) => Assert.Single(Directory.GetFiles(Path.Combine(Artifacts, "package"), $"*{Ending}.{ending}"));
+        // The folder may also contain packages for another architecture.
+        static string Only(string ending) => Assert.Single(Directory.GetFiles(Path.Combine(Artifacts, "package"), $"*{DebianArchitecture}.{ending}"));
     }
 
     /// <returns>The packages for <c>dotnet tool install</c>.</returns>
@@ -39,7 +41,7 @@ internal static class PackageBuild
         return Directory.GetFiles(Path.Combine(Artifacts, "package"), "*.nupkg");
     }
 
-    /// <summary>Skips the calling test if it cannot be made.</summary>
+    /// <summary>Builds the Debian tree, or skips the calling test if no mirror is reachable.</summary>
     public static void MakeTree(string package)
     {
         var (status, output) = Try("sh", DebianMachine.Script("tree.sh"), Tree, package);
@@ -47,7 +49,7 @@ internal static class PackageBuild
         Assert.True(status == 0, output);
     }
 
-    /// <summary>Runs what may take minutes, in the time that others leave.</summary>
+    /// <summary>Runs a command that may take minutes, at the lowest CPU priority.</summary>
     public static void Run(params string[] command)
     {
         var (status, output) = Try(command);
@@ -62,21 +64,21 @@ internal static class PackageBuild
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        // The build that runs the tests has told them of itself.
-        foreach (var name in start.Environment.Keys.Where(IsOfBuild).ToList())
+        // Remove the variables inherited from the build that runs the tests.
+        foreach (var name in start.Environment.Keys.Where(IsBuildVariable).ToList())
             start.Environment.Remove(name);
-        // Packed fast: what is in it is the same.
+        // Use fast compression; the contents are the same.
         start.Environment["DPKG_DEB_COMPRESSOR_TYPE"] = "gzip";
         start.Environment["DPKG_DEB_COMPRESSOR_LEVEL"] = "1";
         using var process = Process.Start(start)!;
         process.StandardInput.Close();
         var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        if (!process.WaitForExit(Limit))
+        if (!process.WaitForExit(BuildTimeout))
             process.Kill(entireProcessTree: true);
         process.WaitForExit();
         return (process.ExitCode, output.Result + error.Result);
     }
 
-    private static bool IsOfBuild(string name) =>
+    private static bool IsBuildVariable(string name) =>
         name.StartsWith("MSBuild", StringComparison.OrdinalIgnoreCase) || name.StartsWith("VSTEST", StringComparison.Ordinal);
 }

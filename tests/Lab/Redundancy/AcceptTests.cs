@@ -8,50 +8,50 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>A Master that is to answer ARP for the addresses and to take no packets to them.</summary>
+/// <summary>Tests a Master that replies to ARP for its addresses but does not accept packets sent to them.</summary>
 [Collection(LabCollection.Name)]
 public sealed class AcceptTests
 {
     private const int Port = 7777;
 
     [SkippableFact]
-    public void Address_is_resolved_but_takes_no_packets_until_told_and_leaves_nothing()
+    public void Vip_resolves_but_drops_packets_while_accept_is_off_and_rules_are_cleaned_up()
     {
         using var hosts = Hosts();
-        using (var a = On("a").Open(200, Denying(Mixed())))
+        using (var a = On("a").Open(200, WithoutAccept(DualStackSettings())))
         {
             a.AwaitState(VipState.Master);
             using var server = Server("a");
-            Await(() => Connects("client", "10.77.0.11") && Connects("client", "2001:db8:77::11"), () => "the node's own addresses take connections");
-            Assert.False(Connects("client", Vip));
-            Assert.False(Connects("client", VipV6));
+            Await(() => CanConnect("client", "10.77.0.11") && CanConnect("client", "2001:db8:77::11"), () => "the node's own addresses take connections");
+            Assert.False(CanConnect("client", Vip));
+            Assert.False(CanConnect("client", VipV6));
             Assert.Contains(MacOf("a"), Neighbours(), StringComparison.Ordinal);
-            a.Open(200, Mixed());
-            Await(() => Connects("client", Vip), () => "connections are taken");
-            Await(() => Connects("client", VipV6), () => "connections over IPv6 are taken");
+            a.Open(200, DualStackSettings());
+            Await(() => CanConnect("client", Vip), () => "connections are taken");
+            Await(() => CanConnect("client", VipV6), () => "connections over IPv6 are taken");
             Assert.Equal("", Rules("a"));
-            a.Open(200, Denying(Mixed()));
-            Await(() => !Connects("client", Vip), () => "connections are dropped again");
+            a.Open(200, WithoutAccept(DualStackSettings()));
+            Await(() => !CanConnect("client", Vip), () => "connections are dropped again");
         }
 
         Assert.Equal("", Rules("a"));
     }
 
     [SkippableFact]
-    public void Reload_of_the_packet_filter_leaves_the_rules_in_force()
+    public void Drop_rules_survive_a_ruleset_flush()
     {
         using var hosts = Hosts();
-        using var a = On("a").Open(200, Denying(Mixed()));
+        using var a = On("a").Open(200, WithoutAccept(DualStackSettings()));
         a.AwaitState(VipState.Master);
         using var server = Server("a");
         Shell.Run("ip", "netns", "exec", LabNetwork.Namespace("a"), "nft", "flush", "ruleset");
-        Assert.False(Connects("client", Vip));
+        Assert.False(CanConnect("client", Vip));
     }
 
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Killed_process_leaves_no_rules_or_without_its_guard_until_the_next_start(bool guard)
+    public void Rules_of_a_killed_process_are_removed_by_its_guard_or_at_the_next_start(bool guard)
     {
         using var hosts = Hosts();
         using var a = EngineProgram.Start("a", 200, guard, accept: false);
@@ -68,7 +68,7 @@ public sealed class AcceptTests
         Await(() => Rules("a") == "", () => "no rules");
     }
 
-    private static VipSettings Denying(VipSettings vip) => vip with { Accept = false };
+    private static VipSettings WithoutAccept(VipSettings vip) => vip with { Accept = false };
 
     private static string Rules(string host) => Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "nft", "list", "tables", "inet").Trim();
 
@@ -86,7 +86,7 @@ public sealed class AcceptTests
         return server!;
     }
 
-    private static bool Connects(string host, string address)
+    private static bool CanConnect(string host, string address)
     {
         var connects = false;
         NamespaceThread.Start(host, () =>
@@ -95,14 +95,14 @@ public sealed class AcceptTests
             using var socket = new Socket(to.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             try
             {
-                // Limits the wait for an answer, in milliseconds.
+                // The connect timeout, in milliseconds.
                 socket.SetRawSocketOption(6, 18, BitConverter.GetBytes(1500));      // IPPROTO_TCP, TCP_USER_TIMEOUT: linux/tcp.h
                 socket.Connect(new IPEndPoint(to, Port));
                 connects = true;
             }
             catch (SocketException)
             {
-                // Not taken.
+                // The connection was not accepted.
             }
         }).Join();
         return connects;
@@ -112,8 +112,8 @@ public sealed class AcceptTests
     {
         var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
-        Dialect.EnableV6("a", "2001:db8:77::11");
-        Dialect.EnableV6("client", "2001:db8:77::1");
+        VrrpVariant.EnableV6("a", "2001:db8:77::11");
+        VrrpVariant.EnableV6("client", "2001:db8:77::1");
         return hosts;
     }
 }

@@ -4,12 +4,12 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>What a host of the lab hears of another.</summary>
+/// <summary>Captures frames that one lab host receives from another.</summary>
 internal static class Capture
 {
-    /// <summary>The first two adverts that host a hears of a program.</summary>
-    /// <param name="start">Starts the program; it is ended afterwards.</param>
-    public static IReadOnlyList<byte[]> OnA(Func<IDisposable> start)
+    /// <summary>Returns the first two adverts that host a receives from a program.</summary>
+    /// <param name="start">Starts the program, which is stopped afterwards.</param>
+    public static IReadOnlyList<byte[]> AdvertsOnHostA(Func<IDisposable> start)
     {
         var frames = new List<byte[]>();
         NamespaceThread.Start("a", () =>
@@ -18,7 +18,7 @@ internal static class Capture
             port.Start(
                 frame =>
                 {
-                    // The port takes ARP and neighbour advertisements as well.
+                    // The port also receives ARP and neighbour advertisements.
                     if (AdvertPacket.TryRead(frame, out _) is not (DropReason.NotIp or DropReason.WrongProtocol))
                     {
                         lock (frames)

@@ -5,38 +5,38 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>keepalived as the best or the second of three routers of a vrid, on a network with trouble.</summary>
+/// <summary>Runs keepalived with the highest or second-highest priority among three routers of a VRID, on a faulty network.</summary>
 [Collection(LabCollection.Name)]
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);      // Dialect.Settings
-    private static readonly TimeSpan Length = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StepDuration = TimeSpan.FromSeconds(1);
 
     [SkippableTheory]
     [InlineData(220)]
     [InlineData(150)]
-    public void Nodes_and_keepalived_do_not_keep_answering_together(int priority)
+    public void Network_faults_cause_no_lasting_dual_master_with_keepalived(int priority)
     {
         Keepalived.Require();
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("c", "10.77.0.13/24"));
-        using var network = RoughSwitch.Start(["a", "b", "c"], [(Vip, 51)], seed: priority, stranger: "b");
-        using var a = On("a").Open(200, Dialect.Vrrp3.Settings());
-        using var c = On("c").Open(100, Dialect.Vrrp3.Settings());
-        using var keepalived = Keepalived.On("b", priority, Dialect.Vrrp3);
+        using var network = FaultInjectingSwitch.Start(["a", "b", "c"], [(Vip, 51)], seed: priority, externalRouter: "b");
+        using var a = On("a").Open(200, VrrpVariant.Vrrp3.Settings());
+        using var c = On("c").Open(100, VrrpVariant.Vrrp3.Settings());
+        using var keepalived = Keepalived.On("b", priority, VrrpVariant.Vrrp3);
         var best = priority > 200 ? "b" : "a";
         Await(() => Holders("a", "b", "c") == best, () => $"{best} holds the address alone");
         Await(() => keepalived.Log.Contains("STATE", StringComparison.Ordinal), () => "keepalived takes part");
-        network.Take();
+        network.TakeConflicts();
 
         var run = new ChaosRun(network, _ => Interval);
-        foreach (var step in ChaosStep.Of("b", "a").Skip(2).Concat([ChaosStep.Alone("a"), .. ChaosStep.Everywhere.Skip(2)]))
+        foreach (var step in ChaosStep.ForHost("b", "a").Skip(2).Concat([ChaosStep.Alone("a"), .. ChaosStep.Everywhere.Skip(2)]))
         {
-            run.Play(step, Length);
+            run.Inject(step, StepDuration);
             Assert.True(run.Heal(step, TimeSpan.FromSeconds(60)), $"one answer each after {step.Name}");
             output.WriteLine($"{step.Name}: {run.Summary(step.Name)}; afterwards {run.Summary($"after {step.Name}")}");
         }
 
-        Assert.Empty(run.Broken);
+        Assert.Empty(run.Violations);
         Await(() => Holders("a", "b", "c") == best, () => $"{best} holds the address alone");
     }
 }

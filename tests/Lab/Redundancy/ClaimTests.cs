@@ -9,52 +9,52 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>A stranger on the segment has the address of a VIP as well.</summary>
+/// <summary>Tests address conflicts: another host on the segment also uses a VIP's address.</summary>
 [Collection(LabCollection.Name)]
 public sealed class ClaimTests(ITestOutputHelper output)
 {
-    private static readonly MacAddress Stranger = new(0x0200_0000_00ee);
+    private static readonly MacAddress ConflictingMac = new(0x0200_0000_00ee);
 
     [SkippableTheory]
     [InlineData(Vip)]
     [InlineData(VipV6)]
-    public void Strangers_announcement_is_seen_with_both_macs_and_answered(string address)
+    public void Conflicting_announcement_is_reported_with_both_macs_and_the_vip_is_kept(string address)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
-        using var a = On("a").Open(200, Mixed());
+        using var a = On("a").Open(200, DualStackSettings());
         a.AwaitState(VipState.Master);
         AwaitSettled(a);
         var since = Stopwatch.GetTimestamp();
         Announce(WireAddress.From(IPAddress.Parse(address)));
-        var told = AwaitClaim(a);
-        output.WriteLine($"{Stopwatch.GetElapsedTime(since, told.Timestamp).TotalMilliseconds:f1} ms: {told.Remark}");
-        Assert.Equal($"{address} is also claimed by {Stranger}, this node has {MacOf("a")}", told.Remark);
+        var conflict = AwaitConflict(a);
+        output.WriteLine($"{Stopwatch.GetElapsedTime(since, conflict.Timestamp).TotalMilliseconds:f1} ms: {conflict.Remark}");
+        Assert.Equal($"{address} is also claimed by {ConflictingMac}, this node has {MacOf("a")}", conflict.Remark);
         Assert.Equal("a", Holders("a"));
     }
 
     [SkippableFact]
-    public void Host_with_the_same_address_is_seen_when_it_asks_and_clients_come_back()
+    public void Arp_request_from_a_conflicting_host_is_reported_and_clients_relearn_the_owner()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"), ("rival", "10.77.0.66/24"));
         using var a = On("a").Open(200);
         a.AwaitState(VipState.Master);
         AwaitSettled(a);
-        Knock("client", Vip);
+        TriggerNeighbourLookup("client", Vip);
         Await(() => Neighbour().Contains(MacOf("a"), StringComparison.Ordinal), () => $"the client knows a: {Neighbour()}");
         Shell.Run("ip", "-n", LabNetwork.Namespace("rival"), "addr", "add", $"{Vip}/32", "dev", "eth0");
-        Knock("rival", "10.77.0.1", from: Vip);
-        var told = AwaitClaim(a);
-        Assert.Equal($"{Vip} is also claimed by {MacOf("rival")}, this node has {MacOf("a")}", told.Remark);
+        TriggerNeighbourLookup("rival", "10.77.0.1", from: Vip);
+        var conflict = AwaitConflict(a);
+        Assert.Equal($"{Vip} is also claimed by {MacOf("rival")}, this node has {MacOf("a")}", conflict.Remark);
         Await(() => Neighbour().Contains(MacOf("a"), StringComparison.Ordinal), () => $"the client knows a: {Neighbour()}");
     }
 
     [SkippableFact]
-    public void Planned_moves_between_own_nodes_raise_no_alarm()
+    public void Planned_moves_report_no_address_conflict()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
-        using var a = On("a").Open(200, Mixed());
+        using var a = On("a").Open(200, DualStackSettings());
         a.AwaitState(VipState.Master);
-        using var b = On("b").Open(100, Mixed());
+        using var b = On("b").Open(100, DualStackSettings());
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
         for (var i = 0; i < 5; i++)
         {
@@ -71,14 +71,14 @@ public sealed class ClaimTests(ITestOutputHelper output)
         Assert.DoesNotContain(a.Transitions.Concat(b.Transitions), transition => transition.Remark is not null);
     }
 
-    /// <summary>Waits until claims count again after a takeover.</summary>
+    /// <summary>Waits until conflict detection is active again after a takeover.</summary>
     private static void AwaitSettled(EngineUnderTest owner)
     {
         var since = owner.Transitions.Last().Timestamp;
         Await(() => Stopwatch.GetElapsedTime(since) > TimeSpan.FromMilliseconds(150), () => "the time after a takeover");
     }
 
-    private static VipTransition AwaitClaim(EngineUnderTest owner)
+    private static VipTransition AwaitConflict(EngineUnderTest owner)
     {
         Await(() => owner.Transitions.Any(transition => transition.Remark is not null), () => "the claim");
         return owner.Transitions.First(transition => transition.Remark is not null);
@@ -88,8 +88,8 @@ public sealed class ClaimTests(ITestOutputHelper output)
     {
         using var socket = LabNative.OpenArpSocket("eth0");
         var frame = new byte[NeighbourAdvert.FrameSize];
-        var length = address.IsV6 ? NeighbourAdvert.WriteUnsolicited(frame, Stranger, address, router: false)
-            : ArpFrame.WriteGratuitous(frame, ArpFrame.Request, Stranger, address.V4);
+        var length = address.IsV6 ? NeighbourAdvert.WriteUnsolicited(frame, ConflictingMac, address, router: false)
+            : ArpFrame.WriteGratuitous(frame, ArpFrame.Request, ConflictingMac, address.V4);
         socket.Send(frame.AsSpan(0, length));
     }).Join();
 

@@ -13,14 +13,14 @@ public sealed class CrashGuardTests
     private static readonly int[] Ignored = [1, 2, 3, LabNative.SigTerm];   // SIGHUP, SIGINT, SIGQUIT, SIGTERM
 
     [SkippableFact]
-    public void Guard_outlives_polite_signals_and_goes_home_when_told()
+    public void Guard_ignores_termination_signals_and_exits_without_cleanup_when_disposed()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{EngineUnderTest.Vip}/24", "dev", "eth0");
         var guard = StartGuard();
         guard.Watch([$"{EngineUnderTest.Vip}/24@eth0"]);
         using var child = Process.GetProcessById(guard.ChildId);
-        EngineUnderTest.Await(() => Ignored.All(signal => (IgnoredBy(child) >> (signal - 1) & 1) == 1), () => "traps");
+        EngineUnderTest.Await(() => Ignored.All(signal => (IgnoredSignalMask(child) >> (signal - 1) & 1) == 1), () => "traps");
         foreach (var signal in Ignored)
             LabNative.Signal(child.Id, signal);
         Assert.False(child.WaitForExit(200));
@@ -30,7 +30,7 @@ public sealed class CrashGuardTests
     }
 
     [SkippableFact]
-    public void Guard_undoes_what_it_was_told_last_and_nothing_else()
+    public void Guard_removes_only_the_addresses_in_the_latest_list()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         string[] vips = ["10.77.0.101/32", "10.77.0.102/32", "10.77.0.103/32"];
@@ -44,9 +44,9 @@ public sealed class CrashGuardTests
         Assert.Equal(["10.77.0.101"], LabNetwork.Addresses("a").Where(address => address.StartsWith("10.77.0.10", StringComparison.Ordinal)));
     }
 
-    /// <summary>Whole lists would be 700 kB, more than can wait for the guard.</summary>
+    /// <summary>Full lists would total 700 kB, more than can be buffered for the guard.</summary>
     [SkippableFact]
-    public void Guard_reads_what_changes_and_not_the_whole_list_each_time()
+    public void Guard_receives_deltas_instead_of_full_lists()
     {
         Skip.IfNot(File.Exists("/proc/self/io"), "needs a kernel that counts what processes read");
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
@@ -58,7 +58,7 @@ public sealed class CrashGuardTests
     }
 
     [SkippableFact]
-    public void Guard_runs_before_ordinary_processes()
+    public void Guard_runs_with_real_time_priority()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         using var running = StartGuard();
@@ -73,13 +73,13 @@ public sealed class CrashGuardTests
         return guard;
     }
 
-    // proc_pid_stat(5): field 41 is the policy; the second field, the name in parentheses, may contain blanks.
+    // proc_pid_stat(5): field 41 is the policy. Field 2, the name in parentheses, may contain spaces.
     private static int PolicyOf(int process)
     {
         var stat = File.ReadAllText($"/proc/{process}/stat");
         return int.Parse(stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[41 - 3]);
     }
 
-    private static ulong IgnoredBy(Process process) => Convert.ToUInt64(
+    private static ulong IgnoredSignalMask(Process process) => Convert.ToUInt64(
         File.ReadLines($"/proc/{process.Id}/status").First(line => line.StartsWith("SigIgn:", StringComparison.Ordinal))[7..].Trim(), 16);
 }

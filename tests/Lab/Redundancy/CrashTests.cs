@@ -7,7 +7,7 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>A process that ends or stops without a word: its address must go, and another node must have it.</summary>
+/// <summary>When a process is killed or suspended, its address must be removed and another node must take it over.</summary>
 [Collection(LabCollection.Name)]
 public sealed class CrashTests(ITestOutputHelper output)
 {
@@ -15,16 +15,16 @@ public sealed class CrashTests(ITestOutputHelper output)
     private const int SigContinue = 18;
 
     [SkippableTheory]
-    [InlineData(true, 500, 500)]        // the guard
-    [InlineData(false, 2000, 3000)]     // the lifetime of the addresses alone; of those of IPv6 the kernel keeps count by the second
+    [InlineData(true, 500, 500)]        // removed by the guard
+    [InlineData(false, 2000, 3000)]     // removed only by address expiry; the kernel tracks IPv6 lifetimes in whole seconds
     public void Killed_process_loses_its_addresses(bool guard, int limit, int limitV6)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
         using var a = EngineProgram.Start("a", 200, guard);
         Await(() => Holders("a") == "a", () => "address of the process");
-        using var b = On("b").Open(100, Mixed());
+        using var b = On("b").Open(100, DualStackSettings());
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
-        var watch = ArpWatch.Start("watcher", "10.77.0.2", [Vip]);
+        var watch = ArpConflictProbe.Start("watcher", "10.77.0.2", [Vip]);
         Thread.Sleep(100);
 
         var since = Stopwatch.StartNew();
@@ -44,9 +44,12 @@ public sealed class CrashTests(ITestOutputHelper output)
         Assert.Equal("b", Holders("a", "b"));
     }
 
-    /// <summary>Each packet socket takes the kernel some 20 ms. A look at them may come too late on a busy machine, so one death of several has to show it.</summary>
+    /// <summary>
+    /// The kernel needs about 20 ms to close each packet socket. A busy machine may count them too late, so one of several attempts must
+    /// succeed.
+    /// </summary>
     [SkippableFact]
-    public void Others_hear_of_a_killed_process_before_its_packet_sockets_are_closed()
+    public void Killed_process_is_detectable_before_its_packet_sockets_are_closed()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         Assert.Contains(Enumerable.Range(0, 10), _ => PacketSocketsAfterDeath() > 1);
@@ -69,12 +72,12 @@ public sealed class CrashTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Stopped_process_loses_its_address_and_yields_or_wins_when_it_goes_on()
+    public void Suspended_master_loses_its_address_and_regains_it_when_resumed()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
         using var a = EngineProgram.Start("a", 200, guard: true);
         Await(() => Holders("a") == "a", () => "address of the process");
-        using var b = On("b").Open(100, Mixed());
+        using var b = On("b").Open(100, DualStackSettings());
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
 
         var since = Stopwatch.StartNew();
@@ -90,7 +93,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Process_that_ends_leaves_neither_address_nor_guard()
+    public void Clean_exit_leaves_neither_address_nor_guard()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         using var a = EngineProgram.Start("a", 200, guard: true);
@@ -104,12 +107,12 @@ public sealed class CrashTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Process_without_the_optional_capabilities_says_what_it_lacks_and_runs()
+    public void Process_without_optional_capabilities_warns_and_runs()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
-        var told = EngineProgram.RunUnprivileged("a");
-        Assert.Contains("lacks CAP_SYS_NICE", told, StringComparison.Ordinal);
-        Assert.Contains("takes CAP_IPC_LOCK", told, StringComparison.Ordinal);
+        var warnings = EngineProgram.RunUnprivileged("a");
+        Assert.Contains("lacks CAP_SYS_NICE", warnings, StringComparison.Ordinal);
+        Assert.Contains("takes CAP_IPC_LOCK", warnings, StringComparison.Ordinal);
     }
 
     private static int Processes() =>

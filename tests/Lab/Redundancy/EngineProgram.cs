@@ -5,28 +5,30 @@ using HaActors.Net.Redundancy.Runtime;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>An engine in a process of its own, to be killed: this assembly, started as a program. Ends when its input does.</summary>
+/// <summary>
+/// Runs this assembly as a program that hosts an engine, so that a test can kill it. It exits when standard input closes.
+/// </summary>
 internal static class EngineProgram
 {
-    /// <summary>Starts it on a host of the lab; it opens the VIP with the priority.</summary>
+    /// <summary>Starts the program on a lab host. It opens the VIP with the given priority.</summary>
     public static Process Start(string host, byte priority, bool guard, bool accept = true, bool virtualMac = false)
     {
         string[] arguments = ["netns", "exec", LabNetwork.Namespace(host), .. Command(priority, guard, accept, virtualMac)];
         return Process.Start(new ProcessStartInfo("ip", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
     }
 
-    /// <summary>Runs it from start to end without the capabilities that it can do without.</summary>
-    /// <returns>What it told the operator.</returns>
+    /// <summary>Runs the program to completion without its optional capabilities.</summary>
+    /// <returns>Its standard error output.</returns>
     public static string RunUnprivileged(string host)
     {
-        var (status, _, told) = Shell.Try(
+        var (status, _, warnings) = Shell.Try(
             "ip",
             [
                 "netns", "exec", LabNetwork.Namespace(host), "prlimit", "--rtprio=0", "--memlock=65536",
                 "setpriv", "--bounding-set", "-sys_nice,-ipc_lock", .. Command(100, guard: false, accept: true, virtualMac: false),
             ]);
         Assert.Equal(0, status);
-        return told;
+        return warnings;
     }
 
     private static string[] Command(byte priority, bool guard, bool accept, bool virtualMac) =>
@@ -36,8 +38,8 @@ internal static class EngineProgram
     {
         var options = new RedundancyOptions { CrashGuard = bool.Parse(arguments[1]), Notice = Console.Error.WriteLine };
         using var engine = RedundancyEngine.Start([new RedundancyLink("eth0", null)], options);
-        var vip = EngineUnderTest.Mixed() with { Accept = bool.Parse(arguments[2]) };
-        engine.Open(bool.Parse(arguments[3]) ? VirtualMacTests.Virtual(vip) : vip, byte.Parse(arguments[0]));
+        var vip = EngineUnderTest.DualStackSettings() with { Accept = bool.Parse(arguments[2]) };
+        engine.Open(bool.Parse(arguments[3]) ? VirtualMacTests.WithVirtualMac(vip) : vip, byte.Parse(arguments[0]));
         Console.In.ReadToEnd();
     }
 }

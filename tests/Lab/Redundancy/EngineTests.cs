@@ -14,7 +14,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 public sealed class EngineTests(ITestOutputHelper output)
 {
     [SkippableFact]
-    public void Cut_link_moves_the_address_and_its_return_brings_it_back_without_loss()
+    public void Link_failure_causes_failover_and_failback_loses_no_ping()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200);
@@ -57,23 +57,26 @@ public sealed class EngineTests(ITestOutputHelper output)
             b.AwaitState(VipState.Master);
             a.AwaitState(VipState.Backup);
             Assert.Equal("preempted", b.Transitions.Last().Cause);
-            AwaitCalm(a);
+            AwaitTwoAdverts(a);
             a.Engine.SetPriority("web", 200, "plan");
             a.AwaitState(VipState.Master);
             b.AwaitState(VipState.Backup);
             Assert.Equal("preempted: plan", a.Transitions.Last().Cause);
-            AwaitCalm(b);
+            AwaitTwoAdverts(b);
         }
 
         Thread.Sleep(100);
         Assert.Equal(0, Report("ten planned moves", probe).Lost);
     }
 
-    /// <summary>Two adverts later the last one of the former Master has arrived; before, it would outrank a Master that the next move lowers.</summary>
-    private static void AwaitCalm(EngineUnderTest backup)
+    /// <summary>
+    /// After two adverts, the previous Master's last advert has arrived. If it arrived later, it would outrank the Master whose priority
+    /// the next move lowers.
+    /// </summary>
+    private static void AwaitTwoAdverts(EngineUnderTest backup)
     {
-        var heard = backup.Engine.Counters.AdvertsReceived;
-        Await(() => backup.Engine.Counters.AdvertsReceived > heard + 1, () => "adverts");
+        var received = backup.Engine.Counters.AdvertsReceived;
+        Await(() => backup.Engine.Counters.AdvertsReceived > received + 1, () => "adverts");
     }
 
     [SkippableFact]
@@ -129,7 +132,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Interface_that_is_made_anew_is_used_again()
+    public void Recreated_interface_is_used_again()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200);
@@ -145,7 +148,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Address_left_by_a_former_run_is_removed_and_others_stay()
+    public void Vip_left_by_a_previous_run_is_removed_and_other_addresses_stay()
     {
         using var hosts = Hosts();
         Shell.Run("ip", "-n", LabNetwork.Namespace("b"), "addr", "add", $"{Vip}/24", "dev", "eth0");
@@ -159,7 +162,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Refused_address_is_reported_and_leaves_the_rest_of_the_lan_alone()
+    public void Address_rejected_by_the_kernel_is_reported_and_the_current_master_stays()
     {
         using var hosts = Hosts();
         using var b = On("b").Open(100);

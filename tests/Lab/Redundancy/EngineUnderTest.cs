@@ -11,7 +11,7 @@ using HaActors.Net.Redundancy.Runtime;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>A real engine on a host of the lab, with what it reported.</summary>
+/// <summary>A real engine on a lab host that records its state transitions.</summary>
 internal sealed class EngineUnderTest : IDisposable
 {
     public const string Vip = "10.77.0.101";
@@ -30,11 +30,11 @@ internal sealed class EngineUnderTest : IDisposable
 
     public VipState State => Transitions.LastOrDefault()?.To ?? VipState.Initialize;
 
-    public static EngineUnderTest On(string host, Action<string>? notice = null, SystemNews? news = null)
+    public static EngineUnderTest On(string host, Action<string>? notice = null, KernelDriftEvents? driftEvents = null)
     {
         RedundancyEngine? engine = null;
         NamespaceThread.Start(host, () => engine = RedundancyEngine.Start(
-            [new RedundancyLink("eth0", null)], new RedundancyOptions { Notice = notice ?? (_ => { }), News = news ?? new SystemNews() })).Join();
+            [new RedundancyLink("eth0", null)], new RedundancyOptions { Notice = notice ?? (_ => { }), DriftEvents = driftEvents ?? new KernelDriftEvents() })).Join();
         return new EngineUnderTest(engine!);
     }
 
@@ -53,21 +53,21 @@ internal sealed class EngineUnderTest : IDisposable
         [],
         new GarpSettings(garpRepeat, TimeSpan.Zero, TimeSpan.Zero));
 
-    /// <summary>With an IPv6 address that moves along.</summary>
-    public static VipSettings Mixed() => Settings() with
+    /// <summary>Returns VIP settings with an additional IPv6 address.</summary>
+    public static VipSettings DualStackSettings() => Settings() with
     {
         Addresses = [new IpPrefix(IPAddress.Parse(Vip), 24), new IpPrefix(IPAddress.Parse(VipV6), 64)],
     };
 
-    /// <summary>The same address by CARP: vhid 51, advbase 1.</summary>
+    /// <summary>Returns CARP settings for the same address: vhid 51, advbase 1.</summary>
     public static VipSettings CarpSettings(string password = "love", bool preempt = true) => Settings(1000, preempt) with
     {
         Protocol = RedundancyProtocol.Carp,
         Password = new Password(password),
     };
 
-    /// <summary>Why frames were dropped, but for those that came before their VIP was opened.</summary>
-    public IEnumerable<string> Dropped => Engine.Counters.DroppedByReason.Keys.Where(reason => reason != "UnknownVrid");
+    /// <summary>The reasons for dropped frames, excluding frames that arrived before their VIP was opened.</summary>
+    public IEnumerable<string> DropReasons => Engine.Counters.DroppedByReason.Keys.Where(reason => reason != "UnknownVrid");
 
     public EngineUnderTest Open(byte priority, VipSettings? vip = null)
     {
@@ -76,18 +76,18 @@ internal sealed class EngineUnderTest : IDisposable
     }
 
     // Far above what any step takes, so that a machine under load does not fail a test.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     public void AwaitState(VipState state) => Await(() => State == state, () => $"{state}; seen: {string.Join(", ", Transitions)}");
 
-    /// <summary>Waits for what other programs and threads bring about.</summary>
-    public static void Await(Func<bool> condition, Func<string> what)
+    /// <summary>Polls a condition that depends on other programs or threads.</summary>
+    public static void Await(Func<bool> condition, Func<string> describe)
     {
         var waited = Stopwatch.StartNew();
         while (!condition())
         {
-            Assert.True(waited.Elapsed < Patience, $"not within {Patience.TotalSeconds} s: {what()}");
-            Thread.Sleep(10);      // most conditions start a program to find out
+            Assert.True(waited.Elapsed < WaitTimeout, $"not within {WaitTimeout.TotalSeconds} s: {describe()}");
+            Thread.Sleep(10);      // most conditions start a process
         }
     }
 
@@ -101,9 +101,9 @@ internal sealed class EngineUnderTest : IDisposable
     public static string MacOf(string host) =>
         Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "cat", "/sys/class/net/eth0/address").Trim();
 
-    /// <summary>Sends one packet, so that the host has to find the other's hardware address.</summary>
-    /// <param name="from">An address of the host; null: as it likes.</param>
-    public static void Knock(string host, string to, string? from = null) => NamespaceThread.Start(host, () =>
+    /// <summary>Sends one packet to make the host resolve the target's hardware address.</summary>
+    /// <param name="from">The source address, or null to let the host choose.</param>
+    public static void TriggerNeighbourLookup(string host, string to, string? from = null) => NamespaceThread.Start(host, () =>
     {
         const int AnyPort = 9;
         var address = IPAddress.Parse(to);
@@ -113,8 +113,8 @@ internal sealed class EngineUnderTest : IDisposable
         socket.Send([1], 1, new IPEndPoint(address, AnyPort));
     }).Join();
 
-    /// <summary>What a program has written to its log so far.</summary>
-    public static string Read(string log) => File.Exists(log) ? File.ReadAllText(log) : "";
+    /// <summary>Returns the contents of a log file, or an empty string if it does not exist yet.</summary>
+    public static string ReadLog(string log) => File.Exists(log) ? File.ReadAllText(log) : "";
 
     public void Dispose() => Engine.Dispose();
 }

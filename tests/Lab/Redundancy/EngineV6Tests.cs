@@ -6,20 +6,20 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>Two engines that float addresses of IPv6.</summary>
+/// <summary>Tests two engines with IPv6 VIPs.</summary>
 public sealed class EngineV6Tests
 {
     [SkippableFact]
     public void Both_families_move_together_and_a_client_learns_it_from_the_announcement()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));
-        Dialect.EnableV6("client", "2001:db8:77::1");
-        using var a = On("a").Open(200, Mixed());
+        VrrpVariant.EnableV6("client", "2001:db8:77::1");
+        using var a = On("a").Open(200, DualStackSettings());
         a.AwaitState(VipState.Master);
-        using var b = On("b").Open(100, Mixed());
+        using var b = On("b").Open(100, DualStackSettings());
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
         Assert.Equal(("a", "a"), (Holders("a", "b"), HoldersV6("a", "b")));
-        Knock("client", VipV6);
+        TriggerNeighbourLookup("client", VipV6);
         Await(() => Neighbour().Contains(MacOf("a"), StringComparison.Ordinal), () => $"the client knows a: {Neighbour()}");
 
         LabNetwork.SetCable("a", plugged: false);
@@ -32,29 +32,29 @@ public sealed class EngineV6Tests
     public void Vip_of_ipv6_waits_for_duplicate_detection_and_survives_a_lost_link()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
-        using var a = On("a").Open(200, Dialect.Vrrp3V6.Settings());
+        using var a = On("a").Open(200, VrrpVariant.Vrrp3V6.Settings());
         a.AwaitState(VipState.Master);
-        using var b = On("b").Open(100, Dialect.Vrrp3V6.Settings());
+        using var b = On("b").Open(100, VrrpVariant.Vrrp3V6.Settings());
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "link", "set", "eth0", "down");
         b.AwaitState(VipState.Master);
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "link", "set", "eth0", "up");
         a.AwaitState(VipState.Master);
-        Await(() => Dialect.Vrrp3V6.Holders("a", "b") == "a", () => "a holds it alone");
-        Assert.Empty(b.Dropped);
+        Await(() => VrrpVariant.Vrrp3V6.Holders("a", "b") == "a", () => "a holds it alone");
+        Assert.Empty(b.DropReasons);
         Assert.DoesNotContain("tentative", Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "show", "dev", "eth0", "to", VipV6), StringComparison.Ordinal);
     }
 
     [SkippableFact]
-    public void Owner_that_comes_back_can_use_the_address_that_its_stand_in_has_defended()
+    public void Returning_address_owner_recovers_from_failed_duplicate_detection()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
-        using var b = On("b").Open(100, Dialect.Vrrp3V6.Settings());
+        using var b = On("b").Open(100, VrrpVariant.Vrrp3V6.Settings());
         b.AwaitState(VipState.Master);
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{VipV6}/64", "dev", "eth0");
         Await(() => Own().Contains("dadfailed", StringComparison.Ordinal), () => $"b's answer to duplicate address detection: {Own()}");
         Await(IsSettled, () => "no detection is awaited although the address stays tentative");
-        using var a = On("a").Open(100, Dialect.Vrrp3V6.Settings() with { AddressOwner = true, IsAddressOwner = true });
+        using var a = On("a").Open(100, VrrpVariant.Vrrp3V6.Settings() with { AddressOwner = true, IsAddressOwner = true });
         a.AwaitState(VipState.Master);
         b.AwaitState(VipState.Backup);
         Assert.DoesNotContain("tentative", Own(), StringComparison.Ordinal);
@@ -65,24 +65,24 @@ public sealed class EngineV6Tests
         static bool IsSettled()
         {
             var isSettled = false;
-            NamespaceThread.Start("a", () => isSettled = InterfaceInfo.Find("eth0")!.IsSettled).Join();
+            NamespaceThread.Start("a", () => isSettled = InterfaceInfo.Find("eth0")!.IsDuplicateDetectionDone).Join();
             return isSettled;
         }
     }
 
     [SkippableFact]
-    public void Carp_over_ipv6_is_followed_and_succeeded()
+    public void Carp_backup_over_ipv6_takes_over_when_the_master_closes()
     {
-        var vip = CarpSettings() with { Addresses = Dialect.Vrrp3V6.Addresses };
-        using var hosts = Dialect.Vrrp3V6.Hosts();
+        var vip = CarpSettings() with { Addresses = VrrpVariant.Vrrp3V6.Addresses };
+        using var hosts = VrrpVariant.Vrrp3V6.Hosts();
         using var a = On("a").Open(254, vip);
         a.AwaitState(VipState.Master);
         using var b = On("b").Open(253, vip);
         Await(() => b.Engine.Counters.AdvertsReceived > 1, () => "adverts");
         a.Engine.Close("web", "test");
         b.AwaitState(VipState.Master);
-        Await(() => Dialect.Vrrp3V6.Holders("a", "b") == "b", () => "b holds it alone");
-        Assert.Empty(b.Dropped);
+        Await(() => VrrpVariant.Vrrp3V6.Holders("a", "b") == "b", () => "b holds it alone");
+        Assert.Empty(b.DropReasons);
     }
 
     private static string Neighbour() => Shell.Run("ip", "-n", LabNetwork.Namespace("client"), "-6", "neigh", "show", "to", VipV6);

@@ -5,7 +5,7 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Tests.Redundancy;
 
 /// <summary>
-/// A real FRR (zebra and vrrpd) on a host of the lab, for the VIP of a <see cref="Dialect"/> of version 3 with multicast. Its address is on
+/// A real FRR (zebra and vrrpd) on a host of the lab, for the VIP of a <see cref="VrrpVariant"/> of version 3 with multicast. Its address is on
 /// a macvlan interface with the virtual MAC, which FRR takes down (protodown) while it is Backup.
 /// </summary>
 internal sealed class Frr : IDisposable
@@ -18,16 +18,16 @@ internal sealed class Frr : IDisposable
 
     private Frr(string host, string state) => (_host, _state) = (host, state);
 
-    /// <summary>Its macvlan carries traffic, as it does while FRR is Master.</summary>
+    /// <summary>True if the macvlan carries traffic, which it does while FRR is Master.</summary>
     public bool IsMaster => Shell.Try("ip", "-n", LabNetwork.Namespace(_host), "link", "show", "dev", "vrrp51").Output is { } text
         && text.Contains("LOWER_UP", StringComparison.Ordinal) && !text.Contains("protodown on", StringComparison.Ordinal);
 
-    /// <summary>What vrrpd said so far.</summary>
+    /// <summary>The log of vrrpd so far.</summary>
     public string Log => Path.Combine(_state, "vrrpd.log") is var file && File.Exists(file) ? File.ReadAllText(file) : "";
 
     public static void Require() => Skip.IfNot(File.Exists($"{Folder}/vrrpd"), "needs vrrpd: Debian package frr");
 
-    public static Frr On(string host, int priority, Dialect dialect)
+    public static Frr On(string host, int priority, VrrpVariant dialect)
     {
         var frr = new Frr(host, Path.Combine(LabNetwork.StateFolder, "frr"));
         frr.AddInterface(dialect);
@@ -48,7 +48,7 @@ internal sealed class Frr : IDisposable
         return frr;
     }
 
-    /// <summary>SIGKILL: nothing is said to anybody.</summary>
+    /// <summary>Sends SIGKILL, so FRR sends no final advert.</summary>
     public void Kill()
     {
         foreach (var process in _processes.AsEnumerable().Reverse().Where(process => !process.HasExited))
@@ -58,7 +58,7 @@ internal sealed class Frr : IDisposable
         }
     }
 
-    /// <summary>SIGTERM to vrrpd: it announces priority 0.</summary>
+    /// <summary>Sends SIGTERM to vrrpd, which advertises priority 0.</summary>
     public void Stop()
     {
         LabNative.Signal(_processes[^1].Id, LabNative.SigTerm);
@@ -71,8 +71,11 @@ internal sealed class Frr : IDisposable
         _processes.ForEach(process => process.Dispose());
     }
 
-    /// <summary>As FRR's manual asks for it: macvlan in bridge mode with the virtual MAC, its link-local address not made of that.</summary>
-    private void AddInterface(Dialect dialect)
+    /// <summary>
+    /// Adds the interface that FRR's manual requires: a macvlan in bridge mode with the virtual MAC and a link-local address not derived
+    /// from that MAC.
+    /// </summary>
+    private void AddInterface(VrrpVariant dialect)
     {
         Ip("link", "add", "name", "vrrp51", "link", "eth0", "type", "macvlan", "mode", "bridge");
         Ip("link", "set", "dev", "vrrp51", "addrgenmode", "random");

@@ -7,22 +7,22 @@ internal static class Keepalived
 {
     public static void Require() => Skip.IfNot(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
 
-    /// <param name="password">With version 2.</param>
-    public static LabRouter On(string host, int priority, Dialect dialect, string password = Dialect.PasswordText)
+    /// <param name="password">Used only with version 2.</param>
+    public static LabRouter On(string host, int priority, VrrpVariant variant, string password = VrrpVariant.PasswordText)
     {
-        var authentication = dialect.Version == 3 ? "" : $"authentication {{\n auth_type PASS\n auth_pass {password}\n}}";
-        var unicast = dialect.Unicast
-            ? $"unicast_src_ip {dialect.Host(host)}\nunicast_peer {{\n {dialect.Host(host == "a" ? "b" : "a")}\n}}"
+        var authentication = variant.Version == 3 ? "" : $"authentication {{\n auth_type PASS\n auth_pass {password}\n}}";
+        var unicast = variant.Unicast
+            ? $"unicast_src_ip {variant.Host(host)}\nunicast_peer {{\n {variant.Host(host == "a" ? "b" : "a")}\n}}"
             : "";
-        return LabKeepalived.Start(host, dialect.Version, $$"""
+        return LabKeepalived.Start(host, variant.Version, $$"""
             virtual_router_id 51
             priority {{priority}}
-            advert_int {{(dialect.Version == 3 ? "0.05" : "1")}}
+            advert_int {{(variant.Version == 3 ? "0.05" : "1")}}
             {{authentication}}
             {{unicast}}
-            {{(dialect.VirtualMac ? "use_vmac" : "")}}
+            {{(variant.VirtualMac ? "use_vmac" : "")}}
             virtual_ipaddress {
-                {{string.Join('\n', dialect.Addresses)}}
+                {{string.Join('\n', variant.Addresses)}}
             }
             """);
     }

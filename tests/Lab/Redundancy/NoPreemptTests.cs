@@ -3,13 +3,13 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary><c>preempt = false</c>: a VIP leaves its living owner only when that one must give it up.</summary>
+/// <summary>With <c>preempt = false</c>, a VIP leaves a running owner only if that owner must release it.</summary>
 public sealed class NoPreemptTests
 {
     private static readonly string[] Hosts = ["h1", "h2"];
 
     [SkippableFact]
-    public void Owner_that_is_drained_gives_its_vip_up_and_does_not_get_it_back()
+    public void Drained_owner_releases_its_vip_and_does_not_reclaim_it()
     {
         using var network = LabFixture.Hosts(("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"));
         using var first = new LabNode("h1", "10.77.0.11", Programs.Folder);
@@ -37,10 +37,10 @@ public sealed class NoPreemptTests
         Assert.Equal(owner, Holders(Hosts));
         Assert.All(nodes, node => Assert.Equal(0, node.Stop()));
 
-        void Drain(string order, string host)
+        void Drain(string command, string host)
         {
-            var (status, output, error) = first.Pbm("node", order, "-node", host);
-            Assert.True(status == 0, $"{order} {host}: {output}{error}");
+            var (status, output, error) = first.Pbm("node", command, "-node", host);
+            Assert.True(status == 0, $"{command} {host}: {output}{error}");
         }
     }
 }

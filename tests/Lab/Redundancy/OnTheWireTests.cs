@@ -8,31 +8,31 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>What others see of us on the wire, and what we make of what they send.</summary>
+/// <summary>Tests the frames that the engine sends and how it handles received frames.</summary>
 [Collection(LabCollection.Name)]
 public sealed class OnTheWireTests
 {
     private static readonly MacAddress Mac = new(0x0200_0000_0099);
 
     [SkippableFact]
-    public void Tcpdump_reads_our_adverts_without_complaint_and_one_burst_a_takeover()
+    public void Tcpdump_shows_valid_adverts_and_one_garp_burst_per_takeover()
     {
         Skip.IfNot(File.Exists("/usr/bin/tcpdump") || File.Exists("/usr/sbin/tcpdump"), "needs tcpdump: Debian package tcpdump");
         using var hosts = Hosts();
         var log = Path.Combine(LabNetwork.StateFolder, "tcpdump.log");
         using var tcpdump = Shell.Start(
             log, "ip", "netns", "exec", LabNetwork.Namespace("b"), "tcpdump", "-l", "-n", "-vvv", "-i", "eth0", "ip proto 112 or arp");
-        Await(() => Read(log).Contains("listening on", StringComparison.Ordinal), () => "tcpdump listens");
+        Await(() => ReadLog(log).Contains("listening on", StringComparison.Ordinal), () => "tcpdump listens");
         using (var a = On("a").Open(200))
         {
             a.AwaitState(VipState.Master);
             Await(() => a.Engine.Counters.AdvertsSent > 10, () => "adverts");
         }
 
-        Await(() => Read(log).Contains("prio 0", StringComparison.Ordinal), () => "release");
+        Await(() => ReadLog(log).Contains("prio 0", StringComparison.Ordinal), () => "release");
         LabNative.Signal(tcpdump.Id, LabNative.SigTerm);
         tcpdump.WaitForExit();
-        var text = Read(log);
+        var text = ReadLog(log);
         Assert.DoesNotContain("bad", text, StringComparison.OrdinalIgnoreCase);
         Assert.True(Regex.Count(text, @"10\.77\.0\.11 > 224\.0\.0\.18: VRRPv3, Advertisement, vrid 51, prio 200, intvl 5cs, length 12, addrs: 10\.77\.0\.101") > 10, text);
         Assert.Equal(Regex.Count(text, "VRRPv3"), Regex.Count(text, @"tos 0xc0, ttl 255, .*proto VRRP \(112\)"));
@@ -70,7 +70,7 @@ public sealed class OnTheWireTests
     }
 
     [SkippableFact]
-    public void Same_frame_without_a_fault_is_obeyed()
+    public void Valid_frame_with_higher_priority_makes_the_master_yield()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(100);
@@ -84,7 +84,7 @@ public sealed class OnTheWireTests
     }
 
     [SkippableFact]
-    public void Tag_for_the_priority_only_changes_nothing_and_other_vlans_are_passed_over()
+    public void Priority_tagged_frame_is_processed_and_other_vlans_are_ignored()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(100);
@@ -98,9 +98,9 @@ public sealed class OnTheWireTests
             port.Send(Tagged(Advert(), vlan: 10));
             port.Send(Tagged(Advert(), vlan: 0));
         }).Join();
-        Await(() => a.Transitions.Any(transition => transition.Cause == "higher priority heard"), () => $"yielding; dropped: {string.Join(" ", a.Dropped)}");
+        Await(() => a.Transitions.Any(transition => transition.Cause == "higher priority heard"), () => $"yielding; dropped: {string.Join(" ", a.DropReasons)}");
         Assert.Equal(1, a.Engine.Counters.AdvertsReceived);
-        Assert.Empty(a.Dropped);
+        Assert.Empty(a.DropReasons);
     }
 
     private static byte[] Tagged(byte[] frame, byte vlan) => [.. frame[..12], 0x81, 0x00, 0x00, vlan, .. frame[12..]];

@@ -3,16 +3,16 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>keepalived with version 2 beside our engine with version 3, of one id and address.</summary>
+/// <summary>Runs keepalived with VRRP version 2 and our engine with version 3, with the same ID and address.</summary>
 public sealed class OtherVersionTests
 {
     [SkippableFact]
-    public void Keepalived_of_another_version_is_the_only_owner_while_it_lives()
+    public void Keepalived_with_another_vrrp_version_stays_the_only_owner_while_it_runs()
     {
         LabFixture.Require();
         Keepalived.Require();
-        using var hosts = Dialect.Vrrp2.Hosts();
-        using var keepalived = Keepalived.On("b", 100, Dialect.Vrrp2);
+        using var hosts = VrrpVariant.Vrrp2.Hosts();
+        using var keepalived = Keepalived.On("b", 100, VrrpVariant.Vrrp2);
         Await(() => Holders("b") == "b", () => "keepalived is Master");
 
         using var a = On("a").Open(200);
@@ -21,7 +21,7 @@ public sealed class OtherVersionTests
 
         keepalived.Kill();
         a.AwaitState(VipState.Master);
-        using var again = Keepalived.On("b", 100, Dialect.Vrrp2);
+        using var again = Keepalived.On("b", 100, VrrpVariant.Vrrp2);
         Await(() => Holders("a", "b") == "b", () => "keepalived holds the address alone");
     }
 }

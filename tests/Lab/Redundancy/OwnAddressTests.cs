@@ -6,15 +6,15 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>The node's own address, whatever becomes of virtual ones beside it.</summary>
+/// <summary>Tests how the node's own address interacts with the VIPs on the same interface.</summary>
 [Collection(LabCollection.Name)]
 public sealed class OwnAddressTests
 {
     private const string Own = "10.77.0.11";
 
-    /// <summary>As a network service does that is restarted.</summary>
+    /// <summary>Simulates a restart of the network service.</summary>
     [SkippableFact]
-    public void Own_address_that_went_and_came_is_the_source_again_and_outlives_the_vip()
+    public void Restored_own_address_is_the_source_address_and_survives_vip_removal()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Own}/24"));
         using var a = On("a").Open(100);
@@ -30,22 +30,22 @@ public sealed class OwnAddressTests
         Assert.Contains(Own, LabNetwork.Addresses("a"));
     }
 
-    /// <summary>Without it the node has no way to the clients of its network.</summary>
+    /// <summary>Without its own address the node has no route to the clients on its network.</summary>
     [SkippableFact]
-    public void Node_without_its_own_address_leaves_the_vip_to_another_for_the_time()
+    public void Node_releases_the_vip_while_its_own_address_is_missing()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Own}/24"), ("b", "10.77.0.12/24"));
         using var a = On("a").Open(200);
         a.AwaitState(VipState.Master);
         using var b = On("b").Open(100);
         b.AwaitState(VipState.Backup);
-        var reigns = a.Transitions.Count;
-        // By one program: two may start further apart than the node waits.
+        var transitionCount = a.Transitions.Count;
+        // Use one process: the delay between two could exceed the node's grace period.
         var replaced = Path.Combine(LabNetwork.StateFolder, "replaced");
         File.WriteAllText(replaced, $"addr del {Own}/24 dev eth0\naddr add {Own}/24 dev eth0\n");
         Ip("-batch", replaced);
         Thread.Sleep(500);
-        Assert.Equal(reigns, a.Transitions.Count);      // a program that replaces it costs nothing
+        Assert.Equal(transitionCount, a.Transitions.Count);      // replacing the address causes no transition
 
         Ip("addr", "del", $"{Own}/24", "dev", "eth0");
         b.AwaitState(VipState.Master);
@@ -56,18 +56,18 @@ public sealed class OwnAddressTests
     }
 
     [SkippableFact]
-    public void Vip_that_another_program_removes_is_there_again_and_told()
+    public void Externally_removed_vip_is_restored_and_reported()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Own}/24"));
-        var losses = new ConcurrentQueue<SystemNews.Loss>();
-        var news = new SystemNews();
-        news.Lost += losses.Enqueue;
-        using var a = On("a", news: news).Open(100);
+        var losses = new ConcurrentQueue<KernelDriftEvents.Loss>();
+        var driftEvents = new KernelDriftEvents();
+        driftEvents.Lost += losses.Enqueue;
+        using var a = On("a", driftEvents: driftEvents).Open(100);
         a.AwaitState(VipState.Master);
         Await(() => Holders("a") == "a", () => "the VIP");
         Ip("addr", "del", $"{Vip}/32", "dev", "eth0");
         Await(() => Holders("a") == "a" && !losses.IsEmpty, () => "the VIP again");
-        Assert.Equal($"address {Vip} of VIP web on eth0", Assert.Single(losses).What);
+        Assert.Equal($"address {Vip} of VIP web on eth0", Assert.Single(losses).Description);
     }
 
     private static string Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace("a"), .. arguments]);

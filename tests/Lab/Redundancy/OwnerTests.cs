@@ -5,14 +5,14 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>A node whose own the address is, and a start-up delay, against keepalived.</summary>
+/// <summary>Tests the VRRP address owner role and the startup delay against keepalived.</summary>
 public sealed class OwnerTests
 {
     [SkippableFact]
-    public void Owner_takes_its_address_from_keepalived_at_once_and_has_it_for_ever()
+    public void Address_owner_preempts_keepalived_immediately_and_keeps_the_address_after_exit()
     {
         using var hosts = Hosts();
-        using var keepalived = Keepalived.On("b", 254, Dialect.Vrrp3);
+        using var keepalived = Keepalived.On("b", 254, VrrpVariant.Vrrp3);
         Await(() => Holders("b") == "b", () => "keepalived is Master");
         Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Vip}/24", "dev", "eth0");
         using (var a = On("a").Open(100, Settings(preempt: false) with { AddressOwner = true, IsAddressOwner = true }))
@@ -27,22 +27,22 @@ public sealed class OwnerTests
     }
 
     [SkippableFact]
-    public void Keepalived_that_owns_the_address_is_left_alone()
+    public void Engine_yields_to_keepalived_with_priority_255()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(254);
         a.AwaitState(VipState.Master);
-        using var keepalived = Keepalived.On("b", 255, Dialect.Vrrp3);
+        using var keepalived = Keepalived.On("b", 255, VrrpVariant.Vrrp3);
         a.AwaitState(VipState.Backup);
         Assert.Equal("higher priority heard", a.Transitions.Last().Cause);
         Await(() => Holders("a", "b") == "b", () => "keepalived holds the address alone");
     }
 
     [SkippableFact]
-    public void Delayed_node_leaves_keepalived_alone_until_its_time_has_come()
+    public void Node_preempts_keepalived_only_after_its_startup_delay()
     {
         using var hosts = Hosts();
-        using var keepalived = Keepalived.On("b", 100, Dialect.Vrrp3);
+        using var keepalived = Keepalived.On("b", 100, VrrpVariant.Vrrp3);
         Await(() => Holders("b") == "b", () => "keepalived is Master");
         var delay = TimeSpan.FromSeconds(2);
         var since = Stopwatch.GetTimestamp();

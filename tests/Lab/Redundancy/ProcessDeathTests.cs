@@ -6,13 +6,13 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>The death of a process is seen in its closed cluster connection, long before its adverts are missed.</summary>
+/// <summary>Peers detect a dead process by its closed cluster connection, long before its adverts time out.</summary>
 public sealed class ProcessDeathTests(ITestOutputHelper output)
 {
     private static readonly string[] Hosts = ["h1", "h2", "h3"];
 
     [SkippableFact]
-    public void Killed_nodes_address_is_taken_without_waiting_for_the_dead_interval()
+    public void Vip_of_a_killed_node_is_taken_over_before_the_dead_interval()
     {
         using var network = LabFixture.Hosts(("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("h3", "10.77.0.13/24"), ("client", "10.77.0.1/24"));
         var nodes = Hosts.Select((host, i) => new LabNode(host, $"10.77.0.{11 + i}", Programs.Folder)).ToList();

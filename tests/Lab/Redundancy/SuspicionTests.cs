@@ -5,12 +5,12 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>Backups that are told that the Master has ended, while it lives.</summary>
+/// <summary>A Backup is notified that the Master has failed although it is running.</summary>
 [Collection(LabCollection.Name)]
 public sealed class SuspicionTests(ITestOutputHelper output)
 {
     [SkippableFact]
-    public void False_news_of_a_death_moves_and_loses_nothing()
+    public void False_failure_report_causes_no_takeover_and_no_loss()
     {
         using var network = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));
         using var a = On("a").Open(200);
@@ -18,13 +18,13 @@ public sealed class SuspicionTests(ITestOutputHelper output)
         a.AwaitState(VipState.Master);
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
 
-        // A Master that the machine holds up for some milliseconds is rightly taken for dead. One that does not answer at all is so in every round.
+        // A Master that stalls for a few milliseconds is correctly declared dead, so retry. A Master that never replies fails every round.
         Await(NothingMoves, () => $"twenty rumours in a row that move nothing; seen: {string.Join(", ", b.Transitions.TakeLast(6))}");
 
         bool NothingMoves()
         {
             Await(() => b.State == VipState.Backup && Holders("a", "b") == "a", () => "a has the address alone");
-            var (transitions, heard) = (b.Transitions.Count, a.Engine.Counters.AdvertsReceived);
+            var (transitions, received) = (b.Transitions.Count, a.Engine.Counters.AdvertsReceived);
             var probe = PingProbe.Start("client", [Vip]);
             for (var i = 0; i < 20; i++)
             {
@@ -34,7 +34,7 @@ public sealed class SuspicionTests(ITestOutputHelper output)
 
             var gap = probe.Stop()[0];
             output.WriteLine($"{gap}, {b.Transitions.Count - transitions} transitions");
-            Assert.True(a.Engine.Counters.AdvertsReceived > heard, "the Master was asked");
+            Assert.True(a.Engine.Counters.AdvertsReceived > received, "the Master was asked");
             return b.Transitions.Count == transitions && gap.Lost == 0;
         }
     }

@@ -8,7 +8,7 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>Another interface that fails takes the address with it, without waiting for the dead interval.</summary>
+/// <summary>When a tracked interface fails, the address moves without waiting for the dead interval.</summary>
 public sealed class TrackTests(ITestOutputHelper output)
 {
     [SkippableFact]
@@ -49,10 +49,10 @@ public sealed class TrackTests(ITestOutputHelper output)
         Assert.Equal("track failed: uplink: no such interface", a.Transitions.Last().Cause);
     }
 
-    private static TrackBoard Board(string host, EngineUnderTest engine, TrackSettings track)
+    private static TrackMonitor Board(string host, EngineUnderTest engine, TrackSettings track)
     {
-        TrackBoard? board = null;
-        NamespaceThread.Start(host, () => board = TrackBoard.Start(
+        TrackMonitor? board = null;
+        NamespaceThread.Start(host, () => board = TrackMonitor.Start(
             [track], TimeProvider.System, state => engine.Engine.SetTrack(state.Name, state.Effect, state.Detail))).Join();
         return board!;
     }

@@ -4,11 +4,13 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>Our engine (a) and ucarp (b) as the two hosts of one vhid, each way round. Priority 254 is advskew 0, priority 100 is 154.</summary>
+/// <summary>
+/// Runs our engine (a) and ucarp (b) as the two hosts of one vhid, in both roles. Priority 254 is advskew 0, priority 100 is 154.
+/// </summary>
 public sealed class UcarpTests
 {
     [SkippableFact]
-    public void Slower_ucarp_yields_to_us_and_takes_over_when_we_release()
+    public void Ucarp_with_higher_advskew_yields_and_takes_over_after_release()
     {
         using var hosts = Hosts();
         using var ucarp = Ucarp.On("b", "10.77.0.12", 100);
@@ -17,13 +19,13 @@ public sealed class UcarpTests
         a.AwaitState(VipState.Master);
         Assert.Equal("preempted", a.Transitions.Last().Cause);
         Await(() => Holders("a", "b") == "a", () => "we hold the address alone");
-        Assert.Empty(a.Dropped);
+        Assert.Empty(a.DropReasons);
         a.Engine.Close("web", "test");
         Await(() => Holders("a", "b") == "b", () => "ucarp holds the address alone");
     }
 
     [SkippableFact]
-    public void Faster_ucarp_is_followed_and_succeeded_when_it_is_killed()
+    public void Engine_yields_to_ucarp_with_lower_advskew_and_takes_over_when_it_is_killed()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(100, CarpSettings());
@@ -48,11 +50,11 @@ public sealed class UcarpTests
         Await(() => Holders("a", "b") == "b", () => "ucarp holds the address alone");
         a.Engine.SetPriority("web", 254, "plan");
         Await(() => Holders("a", "b") == "a", () => "we hold the address alone");
-        Assert.Empty(a.Dropped);
+        Assert.Empty(a.DropReasons);
     }
 
     [SkippableFact]
-    public void Question_whether_our_owner_lives_does_not_wake_ucarp()
+    public void Liveness_probe_of_the_owner_does_not_make_ucarp_master()
     {
         Require();
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("c", "10.77.0.13/24"));
@@ -84,7 +86,7 @@ public sealed class UcarpTests
     {
         using var hosts = Hosts();
         var key = new CarpKey("love", 51, [0x0a4d0065]);
-        Assert.All(Capture.OnA(() => Ucarp.On("b", "10.77.0.12", 7)), frame =>
+        Assert.All(Capture.AdvertsOnHostA(() => Ucarp.On("b", "10.77.0.12", 7)), frame =>
         {
             Assert.Equal(DropReason.None, AdvertPacket.TryRead(frame, out var packet));
             Assert.Equal(DropReason.None, CarpAdvert.TryRead(packet, out var advert));

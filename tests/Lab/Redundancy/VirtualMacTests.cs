@@ -8,29 +8,30 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>Addresses at the virtual router's own hardware address: moves change nothing in the neighbour tables of clients.</summary>
+/// <summary>With a virtual MAC, a move does not change the clients' neighbour tables.</summary>
 [Collection(LabCollection.Name)]
 public sealed class VirtualMacTests(ITestOutputHelper output)
 {
     private const string Link = "vrrp.51";
     private const string Mac = "00:00:5e:00:01:33";
     private const string Client = "10.77.0.1";
-    private const int LostWithoutHandover = 150;        // in one takeover, and more: pings a millisecond apart, the dead interval at adverts of 50 ms
+    // The minimum loss in one takeover: pings 1 ms apart during the dead interval of 50 ms adverts.
+    private const int LostWithoutHandover = 150;
 
-    public static VipSettings Virtual(VipSettings vip) => vip with { VirtualMac = new VirtualMacSettings(Link, FromOwnMac: false) };
+    public static VipSettings WithVirtualMac(VipSettings vip) => vip with { VirtualMac = new VirtualMacSettings(Link, FromOwnMac: false) };
 
     [SkippableFact]
-    public void Clients_that_hear_no_announcement_follow_planned_moves_and_a_takeover()
+    public void Clients_that_miss_announcements_follow_planned_moves_and_a_takeover()
     {
         using var hosts = Hosts();
-        using var a = On("a").Open(200, Virtual(Mixed()));
+        using var a = On("a").Open(200, WithVirtualMac(DualStackSettings()));
         a.AwaitState(VipState.Master);
-        using var b = On("b").Open(100, Virtual(Mixed()));
+        using var b = On("b").Open(100, WithVirtualMac(DualStackSettings()));
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
-        Knock("client", Vip);
-        Knock("client", VipV6);
+        TriggerNeighbourLookup("client", Vip);
+        TriggerNeighbourLookup("client", VipV6);
         Await(() => Neighbours("client") is [Mac, Mac], () => $"the client knows both addresses: {string.Join(' ', Neighbours("client"))}");
-        Deafen("client");
+        DropAnnouncements("client");
         var probe = PingProbe.Start("client", [Vip]);
         Thread.Sleep(100);
         for (var i = 0; i < 3; i++)
@@ -45,7 +46,8 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
             Await(() => !IsUp("b"), () => "the Backup's link is down");
         }
 
-        // An advert of the former owner that crosses the announcement of the new one sends the switch back until its next word is answered, 50 ms at most.
+        // If an advert of the previous owner crosses the new owner's announcement, the switch points back to the previous owner until the
+        // next advert exchange, for at most 50 ms.
         Thread.Sleep(100);
         var moves = probe.Stop()[0];
         output.WriteLine($"six planned moves: {moves}");
@@ -56,27 +58,27 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         Thread.Sleep(200);
         Assert.Equal(0, probe.Stop()[0].Lost);
         Assert.Equal([Mac, Mac], Neighbours("client"));
-        Assert.Empty(a.Dropped.Concat(b.Dropped));
+        Assert.Empty(a.DropReasons.Concat(b.DropReasons));
     }
 
     [SkippableFact]
-    public void Each_address_is_announced_with_its_own_mac_only_and_the_end_leaves_nothing()
+    public void Each_address_resolves_only_to_its_own_mac_and_shutdown_leaves_no_state()
     {
         using var hosts = Hosts();
         var before = LabNetwork.State("a");
-        using (var a = On("a").Open(200, Virtual(Mixed())))
+        using (var a = On("a").Open(200, WithVirtualMac(DualStackSettings())))
         {
             a.AwaitState(VipState.Master);
             foreach (var (own, vip, client) in new[] { ("10.77.0.11", Vip, Client), ("2001:db8:77::11", VipV6, "2001:db8:77::1") })
             {
-                Knock("client", own);
-                Knock("client", vip);
+                TriggerNeighbourLookup("client", own);
+                TriggerNeighbourLookup("client", vip);
                 Await(() => Neighbour("client", own).Contains(MacOf("a"), StringComparison.Ordinal), () => $"{own}: {Neighbour("client", own)}");
                 Await(() => Neighbour("client", vip).Contains(Mac, StringComparison.Ordinal), () => $"{vip}: {Neighbour("client", vip)}");
 
-                // The owner has to ask for the client itself, in the name of the virtual address.
+                // Make the owner resolve the client, with the VIP as the source address.
                 Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "neigh", "flush", "dev", "eth0");
-                Knock("a", client, from: vip);
+                TriggerNeighbourLookup("a", client, from: vip);
                 Await(() => Neighbour("a", client).Contains(MacOf("client"), StringComparison.Ordinal), () => $"{client}: {Neighbour("a", client)}");
                 Assert.Contains(Mac, Neighbour("client", vip), StringComparison.Ordinal);
             }
@@ -91,10 +93,10 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Killed_process_leaves_no_link_or_without_its_guard_until_the_next_start(bool guard)
+    public void Link_of_a_killed_process_is_removed_by_its_guard_or_at_the_next_start(bool guard)
     {
         using var hosts = Hosts();
-        var before = LabNetwork.Traces("a");
+        var before = LabNetwork.HandoverState("a");
         using var a = EngineProgram.Start("a", 200, guard, virtualMac: true);
         Await(() => LabNetwork.Addresses("a", networkInterface: Link).Contains(Vip), () => "address of the process");
         LabNative.Signal(a.Id, LabNative.SigKill);
@@ -107,16 +109,16 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
             Await(() => LinkOf("a") == "", () => "no link");
         }
 
-        Await(() => LinkOf("a") == "" && LabNetwork.Traces("a") == before, () => LabNetwork.Traces("a"));
+        Await(() => LinkOf("a") == "" && LabNetwork.HandoverState("a") == before, () => LabNetwork.HandoverState("a"));
     }
 
     [SkippableFact]
-    public void Link_of_others_is_left_alone_and_ours_comes_back_when_removed_or_down()
+    public void Foreign_link_is_untouched_and_own_link_is_restored_when_removed_or_down()
     {
         using var hosts = Hosts();
         Ip("a", "link", "add", Link, "type", "bridge");
         string? notice = null;
-        using var a = On("a", text => notice = text).Open(200, Virtual(Settings()));
+        using var a = On("a", text => notice = text).Open(200, WithVirtualMac(Settings()));
         Await(() => notice?.Contains($"a link of the name {Link} is there, and was not made by HaActors", StringComparison.Ordinal) == true, () => $"{notice}");
         Assert.Equal(VipState.Initialize, a.State);
         Ip("a", "link", "delete", Link);
@@ -140,11 +142,11 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Address_that_leaves_says_nothing_from_the_virtual_mac()
+    public void Removed_address_sends_no_multicast_leave_from_the_virtual_mac()
     {
         Skip.IfNot(File.Exists("/usr/bin/tcpdump") || File.Exists("/usr/sbin/tcpdump"), "needs tcpdump: Debian package tcpdump");
         using var hosts = Hosts();
-        using var a = On("a").Open(200, Virtual(Mixed()));
+        using var a = On("a").Open(200, WithVirtualMac(DualStackSettings()));
         a.AwaitState(VipState.Master);
         var log = Path.Combine(LabNetwork.StateFolder, "tcpdump.log");
         using var tcpdump = Shell.Start(log, "ip", "netns", "exec", LabNetwork.Namespace("client"), "tcpdump", "-l", "-n", "-v", "-i", "eth0", $"ether src {Mac}");
@@ -156,23 +158,23 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         LabNative.Signal(tcpdump.Id, LabNative.SigTerm);
         tcpdump.WaitForExit();
         // RFC 3810 section 5.2.12: to_in without a source is how a host leaves a group.
-        Assert.DoesNotContain("to_in", Read(log), StringComparison.Ordinal);
+        Assert.DoesNotContain("to_in", ReadLog(log), StringComparison.Ordinal);
 
-        int Adverts() => Regex.Count(Read(log), "VRRPv3");
+        int Adverts() => Regex.Count(ReadLog(log), "VRRPv3");
     }
 
     private static IDisposable Hosts()
     {
         var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", $"{Client}/24"));
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
-        Dialect.EnableV6("a", "2001:db8:77::11");
-        Dialect.EnableV6("b", "2001:db8:77::12");
-        Dialect.EnableV6("client", "2001:db8:77::1");
+        VrrpVariant.EnableV6("a", "2001:db8:77::11");
+        VrrpVariant.EnableV6("b", "2001:db8:77::12");
+        VrrpVariant.EnableV6("client", "2001:db8:77::1");
         return hosts;
     }
 
-    /// <summary>From here on the host hears nothing of where the addresses are.</summary>
-    private static void Deafen(string host)
+    /// <summary>Makes the host drop all announcements of the VIP's addresses.</summary>
+    private static void DropAnnouncements(string host)
     {
         foreach (var command in new[]
         {
@@ -186,7 +188,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>The hardware addresses that a host knows the addresses by, that of IPv4 first.</summary>
+    /// <summary>Returns the MAC addresses in a host's neighbour table for the IPv4 VIP and the IPv6 VIP, in that order.</summary>
     private static string[] Neighbours(string host) =>
         [.. new[] { Vip, VipV6 }.Select(address => Neighbour(host, address).Split(' ')).Select(words => words.SkipWhile(word => word != "lladdr").ElementAtOrDefault(1) ?? "")];
 

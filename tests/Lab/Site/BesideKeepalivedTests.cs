@@ -3,39 +3,39 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>Half way through docs/moving.md: one machine is a node, the other seed still runs keepalived.</summary>
+/// <summary>Tests the halfway point of docs/moving.md: one machine is a node and the other seed still runs keepalived.</summary>
 public sealed class BesideKeepalivedTests
 {
     [SkippableTheory]
     [InlineData(2)]
     [InlineData(3)]
-    public void Only_node_takes_the_address_and_gives_it_back_when_drained_or_without_servers(int version)
+    public void Single_node_takes_the_vip_and_returns_it_to_keepalived_when_drained_or_without_servers(int version)
     {
         Skip.IfNot(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);
         var (router, node, address) = (site.Lab.Node("h1"), site.Lab.Node("h2"), site.Lab.Addresses[0]);
-        LabSite.Share($"ha.vip-defaults {{ protocol = vrrp{version}, advert-interval = 1s, requires = [app] }}, ha.placement.flap-threshold = 0");
+        LabSite.AppendSharedConfig($"ha.vip-defaults {{ protocol = vrrp{version}, advert-interval = 1s, requires = [app] }}, ha.placement.flap-threshold = 0");
         using var keepalived = LabKeepalived.Start(router.Name, version, $"virtual_router_id 51\npriority 150\nadvert_int 1\nvirtual_ipaddress {{\n{address}/24\n}}");
         AwaitOwner(router);
 
         node.Start();
         AwaitOwner(node);
 
-        Order("node drain -node h2");
+        RunCommand("node drain -node h2");
         AwaitOwner(router);
         site.Await("vip show names keepalived's machine", () => node.Show("vip") is [var row] && row["owner"] == router.Address);
-        Order("node undrain -node h2");
+        RunCommand("node undrain -node h2");
         AwaitOwner(node);
 
-        Order("lb set-server -backend app -state maint");
+        RunCommand("lb set-server -backend app -state maint");
         AwaitOwner(router);
 
         void AwaitOwner(LabNode owner) => site.Await($"{owner.Name} alone has the address", () => site.Lab.Holders().GetValueOrDefault(address) == owner.Name);
 
-        void Order(string order)
+        void RunCommand(string command)
         {
-            var (status, output, error) = node.Pbm(order.Split(' '));
-            Assert.True(status == 0, $"{order}: {output}{error}");
+            var (status, output, error) = node.Pbm(command.Split(' '));
+            Assert.True(status == 0, $"{command}: {output}{error}");
         }
     }
 }

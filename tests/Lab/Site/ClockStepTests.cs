@@ -7,13 +7,13 @@ using Xunit.Abstractions;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>
-/// An operator, or a time service, steps the clock of day under a node that runs. The kernel's bridge carries the frames: where a thread of the test does, each
-/// of its pauses looks like the death of a machine.
+/// An operator or a time service steps the wall clock of a running node. The test uses the kernel's bridge, because with a test thread as
+/// the switch every pause would look like a machine failure.
 /// </summary>
 [Collection(LabCollection.Name)]
 public sealed class ClockStepTests(ITestOutputHelper output)
 {
-    private const int MostRounds = 5;
+    private const int MaxRounds = 5;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
@@ -26,30 +26,30 @@ public sealed class ClockStepTests(ITestOutputHelper output)
         foreach (var node in site.Lab.Nodes)
             node.Start();
         site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsEven([.. site.Lab.Nodes]));
-        var heldUp = new HeldUp(site.Lab.Nodes);
+        var heldUp = new NodeStallMonitor(site.Lab.Nodes);
         for (var round = 1; !StepsMoveNothing(round); round++)
-            Assert.True(round < MostRounds, "a node was held up in every round: the steps do that");
+            Assert.True(round < MaxRounds, "a node was held up in every round: the steps do that");
         var owners = site.Lab.Holders();
 
-        // The nodes did see it: what they log now has another date.
+        // Verify that the nodes saw the step: new log lines have a different date.
         Assert.Equal(0, site.Lab.Nodes[0].Pbm("vip", "move", "-vip", "v1", "-node", owners["10.77.0.101"] == "h1" ? "h2" : "h1").Status);
         var today = DateTime.UtcNow.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         site.Await("a line of h1 from another day", () => File.ReadLines(site.Lab.Nodes[0].Log).Last().StartsWith("20", StringComparison.Ordinal)
             && !File.ReadLines(site.Lab.Nodes[0].Log).Last().StartsWith(today, StringComparison.Ordinal));
         site.Await("the address moved", () => site.Lab.Holders().GetValueOrDefault("10.77.0.101") is { } now && now != owners["10.77.0.101"]);
 
-        // False: a node was held up, and the other one has rightly stood in. That proves nothing.
+        // Returns false if a node stalled and the other node correctly took over. Such a round is inconclusive.
         bool StepsMoveNothing(int round)
         {
-            site.Await("one owner each", () => site.Lab.Nodes.All(node => site.Lab.Held(node).Count == 1));
-            _ = heldUp.SinceLastAsked();
+            site.Await("one owner each", () => site.Lab.Nodes.All(node => site.Lab.VipsOn(node).Count == 1));
+            _ = heldUp.PollWorstStall();
             var takeovers = Takeovers();
             var pings = PingProbe.Start("client", site.Lab.Addresses);
             Step(clocks[0], TimeSpan.FromDays(1));
             Step(clocks[1], TimeSpan.FromHours(-round));
             Step(clocks[0], TimeSpan.FromDays(-2));
             var gaps = pings.Stop();
-            var late = heldUp.SinceLastAsked();
+            var late = heldUp.PollWorstStall();
             output.WriteLine($"{string.Join(", ", gaps)}; held up for {late.TotalMilliseconds} ms");
             var isClean = takeovers.SequenceEqual(Takeovers()) && gaps.All(gap => gap.Lost == 0);
             Assert.True(isClean || late >= 2 * Interval, "an address moved or a ping was lost, and no node was held up");
@@ -59,9 +59,10 @@ public sealed class ClockStepTests(ITestOutputHelper output)
         List<string> Takeovers() => [.. site.Lab.Nodes.SelectMany(node => File.ReadLines(node.Log)).Where(line => line.Contains(" to master: ", StringComparison.Ordinal))];
     }
 
-    private static void Step(SteppedClock clock, TimeSpan off)
+    private static void Step(SteppedClock clock, TimeSpan offset)
     {
-        clock.Step(off);
-        Thread.Sleep(SteppedClock.Delay + TimeSpan.FromMilliseconds(500));      // within it the process sees the step; then adverts go on for a while
+        clock.Step(offset);
+        // the process sees the step within the delay; then let adverts run for a while
+        Thread.Sleep(SteppedClock.Delay + TimeSpan.FromMilliseconds(500));
     }
 }

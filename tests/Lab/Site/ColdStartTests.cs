@@ -4,14 +4,14 @@ using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>Clusters from any subset of the nodes, in any order.</summary>
+/// <summary>Starts clusters from any subset of the nodes, in any order.</summary>
 public sealed class ColdStartTests(ITestOutputHelper output)
 {
     [SkippableTheory]
     [InlineData("h2 h3")]
     [InlineData("h3")]
     [InlineData("h3 h2 h1")]
-    public void Nodes_that_are_there_own_the_addresses_and_form_one_cluster(string order)
+    public void Any_subset_of_nodes_owns_all_addresses_and_forms_one_cluster(string order)
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3);
         var nodes = site.Nodes(order.Split(' '));
@@ -27,7 +27,7 @@ public sealed class ColdStartTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Halves_that_started_apart_become_one_cluster_when_they_reach_each_other()
+    public void Clusters_started_in_separate_partitions_merge_when_reconnected()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3);
         List<LabNode> first = site.Nodes("h1"), others = site.Nodes("h2", "h3"), all = site.Nodes("h1", "h2", "h3");

@@ -4,7 +4,7 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>A running cluster that everybody could join gets a key, node by node, as docs/operations.md has it.</summary>
+/// <summary>Adds a key to a running cluster that has none, node by node, as described in docs/operations.md.</summary>
 public sealed class KeySwitchTests
 {
     [SkippableFact]
@@ -13,29 +13,29 @@ public sealed class KeySwitchTests
         using var site = new SiteUnderTest(nodes: 3, addresses: 3);
         var key = File.ReadAllText(LabSite.ClusterKey);
         File.Delete(LabSite.ClusterKey);
-        site.StartPair();
+        site.StartAndPickPair();
         Assert.All(site.Lab.Nodes, node => Assert.Contains("can join this cluster and take its addresses", File.ReadAllText(node.Log)));
 
         File.WriteAllText(LabSite.ClusterKey, key);
-        var pings = PingProbe.Start(LabSite.Client, site.Lab.Addresses, hurried: true);
+        var pings = PingProbe.Start(LabSite.Client, site.Lab.Addresses, realTime: true);
         foreach (var node in site.Lab.Nodes)
         {
-            // The last one is alone in its half: nobody could take what it has by a drain.
+            // The last node is alone in its cluster, so it has no peer to drain to.
             if (LabSite.Members(node).Count > 1)
-                Order(node, "drain", "-node", node.Name, "-wait", "yes", "-timeout", "50s");
+                RunNodeCommand(node, "drain", "-node", node.Name, "-wait", "yes", "-timeout", "50s");
             Assert.Equal(0, node.Stop());
             node.Start();
             site.Await($"{node.Name} is up", () => LabSite.Members(node).Any(row => row["name"] == node.Name && row["status"] == "up"));
-            Order(node, "undrain", "-node", node.Name);
+            RunNodeCommand(node, "undrain", "-node", node.Name);
         }
 
         site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsEven([.. site.Lab.Nodes]));
-        Assert.All(pings.Stop(), gap => Assert.True(gap.Longest <= ThreeNodes.LongestGap, $"{gap.Address} was away for {gap.Longest.TotalMilliseconds:0} ms"));
+        Assert.All(pings.Stop(), gap => Assert.True(gap.Longest <= ThreeNodes.MaxGap, $"{gap.Address} was away for {gap.Longest.TotalMilliseconds:0} ms"));
     }
 
-    private static void Order(LabNode asked, params string[] order)
+    private static void RunNodeCommand(LabNode target, params string[] command)
     {
-        var (status, output, error) = asked.Pbm(["node", .. order]);
-        Assert.True(status == 0, $"{string.Join(' ', order)}: {output} {error}");
+        var (status, output, error) = target.Pbm(["node", .. command]);
+        Assert.True(status == 0, $"{string.Join(' ', command)}: {output} {error}");
     }
 }

@@ -2,14 +2,14 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>A machine that boots without one of its interfaces: a dead card, a VLAN that comes late, DHCP that takes its time.</summary>
+/// <summary>A machine boots without one of its interfaces, for example because of a dead NIC, a late VLAN or slow DHCP.</summary>
 public sealed class MissingInterfaceTests
 {
     private const string Host = "a";
     private const string Address = "10.77.0.11";
 
     [SkippableFact]
-    public void Missing_interface_costs_the_vips_on_it_until_it_comes()
+    public void Missing_interface_disables_only_its_own_vips_until_it_appears()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = new LabNode(Host, Address, Programs.Folder);

@@ -3,7 +3,7 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>Owners that die while one keeps the connections of an address that the other has.</summary>
+/// <summary>Kills the previous owner, the new owner or both while the previous owner still serves connections of a moved address.</summary>
 [Collection(LabCollection.Name)]
 public sealed class MoveCrashTests
 {
@@ -11,16 +11,16 @@ public sealed class MoveCrashTests
     [InlineData("old")]
     [InlineData("new")]
     [InlineData("old new")]
-    public void Crash_in_the_middle_of_a_move_leaves_nothing(string victims)
+    public void Crash_during_a_move_leaves_no_kernel_state(string victims)
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, ipv6: true);
-        var (from, to) = site.StartPair();
-        var crowd = LabSite.Crowd([site.Lab.Addresses[0], LabSite.Ipv6Of(site.Lab.Addresses[0])], 8, life: null);
+        var (from, to) = site.StartAndPickPair();
+        var crowd = LabSite.StartLoad([site.Lab.Addresses[0], LabSite.Ipv6Of(site.Lab.Addresses[0])], 8, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 8);
         site.Move(to);
-        site.Await("the old owner keeps them", () => LabNetwork.Traces(from.Name) is var kept
+        site.Await("the old owner keeps them", () => LabNetwork.HandoverState(from.Name) is var kept
             && kept.Contains(site.Lab.Addresses[0], StringComparison.Ordinal) && kept.Contains(LabSite.Ipv6Of(site.Lab.Addresses[0]), StringComparison.Ordinal));
-        Assert.Contains("haactors_", LabNetwork.Traces(to.Name));
+        Assert.Contains("haactors_", LabNetwork.HandoverState(to.Name));
 
         List<LabNode> dead = [.. victims.Split(' ').Select(victim => victim == "old" ? from : to)];
         dead.ForEach(victim => victim.Kill());
@@ -33,6 +33,6 @@ public sealed class MoveCrashTests
         }
 
         crowd.Stop();
-        site.AwaitTidy();
+        site.AwaitKernelStateRestored();
     }
 }

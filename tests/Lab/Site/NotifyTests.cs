@@ -2,11 +2,11 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>Programs that follow a VIP, run by real nodes.</summary>
+/// <summary>Tests VIP notify programs on real nodes.</summary>
 public sealed class NotifyTests
 {
     [SkippableFact]
-    public void Programs_hear_of_every_change_of_a_vip_on_their_node_once_and_in_order()
+    public void Notify_programs_run_once_and_in_order_for_every_local_vip_transition()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);
         var notes = Path.Combine(LabNetwork.StateFolder, "notes");
@@ -27,7 +27,7 @@ public sealed class NotifyTests
 
         Assert.Equal(["owns 10.77.0.101/24", "INSTANCE v1 MASTER", "INSTANCE v1 STOP"], Notes("h1").TakeLast(3));
         Assert.Equal(["owns 10.77.0.101/24", "INSTANCE v1 MASTER"], Notes("h2").TakeLast(2));
-        // Neither the reload nor a change of the priority is told as a change.
+        // Neither the reload nor a priority change is reported as a transition.
         foreach (var node in site.Lab.Nodes)
         {
             var changes = Notes(node.Name).Where(note => note.StartsWith("INSTANCE", StringComparison.Ordinal)).ToList();

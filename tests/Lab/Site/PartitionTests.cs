@@ -3,7 +3,7 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>Networks that break in parts: who serves meanwhile, and that nothing is left when they are whole again.</summary>
+/// <summary>Tests which nodes serve during a network partition, and that no state is left after it heals.</summary>
 public sealed class PartitionTests
 {
     [SkippableFact]
@@ -19,11 +19,11 @@ public sealed class PartitionTests
         site.Await("the minority's client is served", () => site.Lab.Addresses.All(address => LabSite.Fetch(address, LabSite.Watcher) is not null));
 
         LabNetwork.Split(["h4", "h5", "watcher"], apart: false);
-        AwaitWhole(site);
+        AwaitHealed(site);
     }
 
     [SkippableFact]
-    public void Blocked_cluster_port_moves_no_address_and_leaves_nothing()
+    public void Blocked_cluster_port_keeps_one_owner_per_address_and_heals_cleanly()
     {
         using var site = new SiteUnderTest(nodes: 5, addresses: 5);
         Start(site);
@@ -34,13 +34,13 @@ public sealed class PartitionTests
         site.Await("one owner each", () => site.Lab.Holders().Count == site.Lab.Addresses.Count);
 
         LabSite.UnblockClusterPort(minority);
-        AwaitWhole(site);
-        // A look goes from node to node, and misses an address that moves meanwhile to one that it has seen.
+        AwaitHealed(site);
+        // Nodes are polled one by one, so a poll misses an address that moves to a node that was already polled.
         site.Await("each address has its owner", () => site.Lab.Holders().Count == site.Lab.Addresses.Count);
     }
 
     [SkippableFact]
-    public void Cut_between_the_addresses_alone_leaves_the_cluster_whole_and_heals()
+    public void Partition_of_only_the_vip_network_keeps_the_cluster_intact_and_heals()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3, ownClusterNetwork: true);
         Start(site);
@@ -52,7 +52,7 @@ public sealed class PartitionTests
         Assert.True(LabSite.IsOneCluster([.. site.Lab.Nodes]));
 
         LabNetwork.Split(["h3", "watcher"], apart: false);
-        AwaitWhole(site);
+        AwaitHealed(site);
     }
 
     private static void Start(SiteUnderTest site)
@@ -62,10 +62,10 @@ public sealed class PartitionTests
         site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsEven([.. site.Lab.Nodes]));
     }
 
-    private static void AwaitWhole(SiteUnderTest site)
+    private static void AwaitHealed(SiteUnderTest site)
     {
         site.Await("one cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]));
         site.Await("one owner each, even", () => site.Lab.IsEven([.. site.Lab.Nodes]));
-        site.AwaitTidy();
+        site.AwaitKernelStateRestored();
     }
 }

@@ -8,121 +8,122 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class PlannedMoveTests
 {
     [SkippableFact]
-    public void Moved_address_keeps_its_connections_and_leaves_nothing()
+    public void Moved_address_keeps_its_connections_and_leaves_no_kernel_state()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, isPatient: true);
-        var (from, to) = site.StartPair();
-        var crowd = LabSite.Crowd([site.Lab.Addresses[0]], 4, life: null);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        var (from, to) = site.StartAndPickPair();
+        var crowd = LabSite.StartLoad([site.Lab.Addresses[0]], 4, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 4);
 
         site.Move(to);
-        site.Await($"{from.Name} keeps them", () => LabNetwork.Traces(from.Name).Contains(site.Lab.Addresses[0], StringComparison.Ordinal));
-        site.Await("both served", () => Line(from, "connections stay here"));
+        site.Await($"{from.Name} keeps them", () => LabNetwork.HandoverState(from.Name).Contains(site.Lab.Addresses[0], StringComparison.Ordinal));
+        site.Await("both served", () => LogContains(from, "connections stay here"));
         var result = crowd.Stop();
 
         Assert.Empty(result.Errors);
         Assert.Equal(4, result.Opened);
-        site.AwaitTidy();
+        site.AwaitKernelStateRestored();
     }
 
-    /// <summary>A program for each address, one after the other, would be too late for the connections of a large site.</summary>
+    /// <summary>Starting one process per address, sequentially, would be too slow for the connections of a large site.</summary>
     [SkippableFact]
-    public void Moves_start_no_program()
+    public void Moves_start_no_child_process()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 10, isPatient: true);
-        var (from, to) = site.StartPair();
-        var crowd = LabSite.Crowd(site.Lab.Addresses, 10, life: null);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 10, slowAdverts: true);
+        var (from, to) = site.StartAndPickPair();
+        var crowd = LabSite.StartLoad(site.Lab.Addresses, 10, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 10);
-        var before = site.Lab.Nodes.Select(FaultsOfEndedChildren).ToList();
+        var before = site.Lab.Nodes.Select(ChildPageFaults).ToList();
 
         Assert.Equal(0, from.Pbm("node", "drain", "-node", from.Name).Status);
         site.Await($"{to.Name} has all", () => site.Lab.IsEvenAmong([to]));
-        site.Await("both serve", () => Line(from, "connections stay here"));
+        site.Await("both serve", () => LogContains(from, "connections stay here"));
 
         Assert.Empty(crowd.Stop().Errors);
-        Assert.Equal(before, site.Lab.Nodes.Select(FaultsOfEndedChildren));
+        Assert.Equal(before, site.Lab.Nodes.Select(ChildPageFaults));
 
-        // cminflt of proc_pid_stat(5): no program runs without page faults, however little time it takes.
-        static string FaultsOfEndedChildren(LabNode node) => File.ReadAllText($"/proc/{node.ProcessId}/stat").Split(") ")[1].Split(' ')[8];
+        // cminflt in proc_pid_stat(5). Every child process causes page faults, however briefly it runs.
+        static string ChildPageFaults(LabNode node) => File.ReadAllText($"/proc/{node.ProcessId}/stat").Split(") ")[1].Split(' ')[8];
     }
 
     [SkippableFact]
-    public void Moved_address_keeps_connections_that_linux_passes_on()
+    public void Moved_address_keeps_kernel_mode_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, isPatient: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         site.Lab.Configure("ha.frontends.www { mode = kernel, bind = [\"*:80\"] }");
-        var (from, to) = site.StartPair();
-        var crowd = LabSite.Crowd([site.Lab.Addresses[0]], 8, life: null);
+        var (from, to) = site.StartAndPickPair();
+        var crowd = LabSite.StartLoad([site.Lab.Addresses[0]], 8, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 8);
 
         site.Move(to);
-        site.Await("both serve", () => Line(from, "connections stay here"));
-        var after = crowd.Answers;
-        site.Await("all go on", () => crowd.Answers > after + 80);
+        site.Await("both serve", () => LogContains(from, "connections stay here"));
+        var after = crowd.Responses;
+        site.Await("all go on", () => crowd.Responses > after + 80);
         var result = crowd.Stop();
 
         Assert.Empty(result.Errors);
         Assert.Equal(8, result.Opened);
-        site.AwaitTidy();
+        site.AwaitKernelStateRestored();
     }
 
     [SkippableFact]
     public void Moved_connections_outlive_a_stall_of_the_new_owner()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
-        var (from, to) = site.StartPair();
-        var crowd = LabSite.Crowd([site.Lab.Addresses[0]], 12, life: null);
+        var (from, to) = site.StartAndPickPair();
+        var crowd = LabSite.StartLoad([site.Lab.Addresses[0]], 12, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 12);
         site.Move(to);
-        site.Await("both serve", () => Line(from, "connections stay here"));
+        site.Await("both serve", () => LogContains(from, "connections stay here"));
 
-        // Longer than it takes to be replaced, and shorter than the kernel keeps its addresses.
+        // Long enough to trigger a takeover, but shorter than the lifetime of the addresses in the kernel.
         to.Pause(TimeSpan.FromMilliseconds(700));
-        var after = crowd.Answers;
-        site.Await("all go on", () => crowd.Answers > after + 120);
+        var after = crowd.Responses;
+        site.Await("all go on", () => crowd.Responses > after + 120);
         var result = crowd.Stop();
         Assert.DoesNotContain(result.Errors, error => error.Contains("long", StringComparison.Ordinal));
         Assert.Equal(12, result.Opened);
     }
 
     [SkippableFact]
-    public void Move_with_a_preempt_delay_and_a_reload_behind_it_keeps_its_connections()
+    public void Move_with_a_preempt_delay_followed_by_a_reload_keeps_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, isPatient: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         site.Lab.Configure("ha.vip-defaults.preempt-delay = 6s");
-        var (from, to) = site.StartPair();
-        var crowd = LabSite.Crowd([site.Lab.Addresses[0]], 4, life: null);
+        var (from, to) = site.StartAndPickPair();
+        var crowd = LabSite.StartLoad([site.Lab.Addresses[0]], 4, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 4);
 
         site.Move(to);
-        site.Await("both serve", () => Line(from, "connections stay here"));
+        site.Await("both serve", () => LogContains(from, "connections stay here"));
         site.Lab.Configure("ha.vip-defaults.preempt-delay = 6s, ha.backends.app.servers.s1a.weight = 50");
         foreach (var node in site.Lab.Nodes)
             Assert.Equal(0, node.Pbm("config", "reload").Status);
 
-        var after = crowd.Answers;
-        site.Await("all go on", () => crowd.Answers > after + 40);
+        var after = crowd.Responses;
+        site.Await("all go on", () => crowd.Responses > after + 40);
         var result = crowd.Stop();
         Assert.Empty(result.Errors);
         Assert.Equal(4, result.Opened);
-        site.AwaitTidy();
+        site.AwaitKernelStateRestored();
     }
 
     [SkippableFact]
-    public void Node_that_starts_with_a_delay_takes_its_address_back_unbroken()
+    public void Failback_after_a_startup_delay_keeps_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, isPatient: true);
-        var (owner, other) = site.StartPair();
-        // Longer than it takes to be planned for and then, if the move was prepared before its time, until the preparation ends (NodeTimings.HandoverMoveLimit).
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        var (owner, other) = site.StartAndPickPair();
+        // Longer than the time to be included in a plan plus the timeout of a move that was prepared too early (see the node's handover
+        // timings).
         site.Lab.Configure("ha.vip-defaults.startup-delay = 12s");
         owner.Stop();
         site.Await($"{other.Name} has both", () => site.Lab.IsEvenAmong([other]));
-        var crowd = LabSite.Crowd(site.Lab.Addresses, 8, life: null);
+        var crowd = LabSite.StartLoad(site.Lab.Addresses, 8, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 8);
 
         owner.Start();
         site.Await("one even cluster", () => site.Lab.IsEven([.. site.Lab.Nodes]));
-        site.Await("both serve", () => Line(other, "connections stay here"));
+        site.Await("both serve", () => LogContains(other, "connections stay here"));
         var result = crowd.Stop();
 
         Assert.Empty(result.Errors);
@@ -130,18 +131,18 @@ public sealed class PlannedMoveTests
     }
 
     [SkippableFact]
-    public void Node_whose_cable_was_out_for_a_moment_takes_its_address_back_unbroken()
+    public void Failback_after_a_short_link_failure_keeps_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, isPatient: true);
-        var (owner, other) = site.StartPair();
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        var (owner, other) = site.StartAndPickPair();
         var address = site.Lab.Addresses[0];
         LabNetwork.SetCable(owner.Name, plugged: false);
         Await(other);
-        var crowd = LabSite.Crowd([address], 4, life: null);
+        var crowd = LabSite.StartLoad([address], 4, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 4);
         LabNetwork.SetCable(owner.Name, plugged: true);
         Await(owner);
-        site.Await("both serve", () => Line(other, "connections stay here"));
+        site.Await("both serve", () => LogContains(other, "connections stay here"));
         var result = crowd.Stop();
 
         Assert.Empty(result.Errors);
@@ -151,20 +152,20 @@ public sealed class PlannedMoveTests
     }
 
     [SkippableFact]
-    public void Without_nftables_a_move_says_so_and_makes_before_it_breaks()
+    public void Move_without_nftables_logs_a_warning_and_loses_no_ping()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, isPatient: true);
-        // A library that cannot be loaded, in a file system of the node's own.
-        var (from, to) = site.StartPair("unshare", "-m", "sh", "-c", "mount --bind /dev/null /usr/lib/*/libnftables.so.1 && exec \"$@\"", "sh");
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        // Make libnftables unloadable in the node's own mount namespace.
+        var (from, to) = site.StartAndPickPair("unshare", "-m", "sh", "-c", "mount --bind /dev/null /usr/lib/*/libnftables.so.1 && exec \"$@\"", "sh");
 
         var pings = LabSite.Ping([site.Lab.Addresses[0]]);
         site.Move(to);
 
         Assert.Equal(0, pings.Stop().Single().Lost);
-        Assert.True(Line(from, "Planned moves break the TCP connections"));
+        Assert.True(LogContains(from, "Planned moves break the TCP connections"));
         site.Await("it is served", () => LabSite.Fetch(site.Lab.Addresses[0]) is not null);
-        site.AwaitTidy();
+        site.AwaitKernelStateRestored();
     }
 
-    private static bool Line(LabNode node, string part) => File.ReadLines(node.Log).Any(line => line.Contains(part, StringComparison.Ordinal));
+    private static bool LogContains(LabNode node, string part) => File.ReadLines(node.Log).Any(line => line.Contains(part, StringComparison.Ordinal));
 }

@@ -3,40 +3,40 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>A line at warning or above always means that somebody should do something.</summary>
+/// <summary>A log line at warning level or above must always require action from an operator.</summary>
 public sealed class QuietLogTests
 {
-    // What a busy test machine does to any process.
-    private const string Starved = "The redundancy thread woke";
+    // A busy test machine can cause this warning in any process.
+    private const string LateWakeupText = "The redundancy thread woke";
 
     [SkippableFact]
-    public void Ordinary_life_of_a_cluster_logs_no_warning()
+    public void Routine_cluster_operations_log_no_warning()
     {
-        using var site = new SiteUnderTest(nodes: 3, addresses: 3, isPatient: true);
-        // A busy test machine silences any process for seconds.
+        using var site = new SiteUnderTest(nodes: 3, addresses: 3, slowAdverts: true);
+        // A busy test machine can stall any process for seconds.
         site.Lab.Configure("ha.cluster.acceptable-pause = 10s");
-        var (restarted, asked) = site.StartPair();
-        site.Move(asked);
-        Order(asked, "vip", "release", "-vip", "v1");
-        Order(asked, "node", "drain", "-node", restarted.Name, "-wait", "yes", "-timeout", "50s");
+        var (restarted, target) = site.StartAndPickPair();
+        site.Move(target);
+        RunCommand(target, "vip", "release", "-vip", "v1");
+        RunCommand(target, "node", "drain", "-node", restarted.Name, "-wait", "yes", "-timeout", "50s");
         Assert.Equal(0, restarted.Stop());
         restarted.Start();
         site.Await("one cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]));
-        Order(asked, "node", "undrain", "-node", restarted.Name);
+        RunCommand(target, "node", "undrain", "-node", restarted.Name);
         site.Await("one even cluster", () => site.Lab.IsEven([.. site.Lab.Nodes]));
         foreach (var node in site.Lab.Nodes)
             Assert.Equal(0, node.Stop());
 
-        var complaints = string.Join('\n', site.Lab.Nodes.SelectMany(node => File.ReadLines(node.Log).Where(IsComplaint).Select(line => $"{node.Name}: {line}")));
-        Assert.True(complaints.Length == 0, complaints);
+        var warnings = string.Join('\n', site.Lab.Nodes.SelectMany(node => File.ReadLines(node.Log).Where(IsWarningOrError).Select(line => $"{node.Name}: {line}")));
+        Assert.True(warnings.Length == 0, warnings);
     }
 
-    private static bool IsComplaint(string line) => (line.Contains("Z WARNING ", StringComparison.Ordinal) || line.Contains("Z ERROR ", StringComparison.Ordinal))
-        && !line.Contains(Starved, StringComparison.Ordinal);
+    private static bool IsWarningOrError(string line) => (line.Contains("Z WARNING ", StringComparison.Ordinal) || line.Contains("Z ERROR ", StringComparison.Ordinal))
+        && !line.Contains(LateWakeupText, StringComparison.Ordinal);
 
-    private static void Order(LabNode asked, params string[] order)
+    private static void RunCommand(LabNode target, params string[] command)
     {
-        var (status, output, error) = asked.Pbm(order);
-        Assert.True(status == 0, $"{string.Join(' ', order)}: {output} {error}");
+        var (status, output, error) = target.Pbm(command);
+        Assert.True(status == 0, $"{string.Join(' ', command)}: {output} {error}");
     }
 }

@@ -3,7 +3,9 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>An address outside the subnets of the nodes, which a router or a hoster sends to whoever answers for it.</summary>
+/// <summary>
+/// Tests an address outside the nodes' subnets, which a router or hosting provider delivers to the node that replies for it.
+/// </summary>
 [Collection(LabCollection.Name)]
 public sealed class RoutedAddressTests
 {
@@ -12,14 +14,14 @@ public sealed class RoutedAddressTests
     [SkippableFact]
     public void Routed_address_moves_with_its_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, isPatient: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         site.Lab.Configure($"ha.vips.v1.addresses = [\"{Address}/32\"]");
         Shell.Run("ip", "-n", LabNetwork.Namespace(LabSite.Client), "route", "add", $"{Address}/32", "dev", "eth0");
         foreach (var node in site.Lab.Nodes)
             node.Start();
         site.Await("one cluster", () => LabSite.IsOneCluster(site.Lab.Nodes));
         site.Await("it is served", () => LabSite.Fetch(Address) is not null);
-        var crowd = LabSite.Crowd([Address], 4, life: null);
+        var crowd = LabSite.StartLoad([Address], 4, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 4);
 
         // Both may have it for a moment while they start.
@@ -28,8 +30,8 @@ public sealed class RoutedAddressTests
         var to = others[0];
         Assert.Equal(0, to.Pbm("vip", "move", "-vip", "v1", "-node", to.Name).Status);
         site.Await("it has moved", () => site.Lab.Nodes.Where(Holds).SequenceEqual([to]));
-        var after = crowd.Answers;
-        site.Await("all go on", () => crowd.Answers > after + 40);
+        var after = crowd.Responses;
+        site.Await("all go on", () => crowd.Responses > after + 40);
 
         Assert.Empty(crowd.Stop().Errors);
     }

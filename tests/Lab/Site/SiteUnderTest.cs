@@ -4,28 +4,30 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>Nodes h1, h2, … with addresses, real processes in namespaces; every node is a seed, in the order of the names.</summary>
+/// <summary>Nodes h1, h2, … with VIPs, running as real processes in namespaces. Every node is a seed, in name order.</summary>
 internal sealed class SiteUnderTest : IDisposable
 {
-    /// <summary>For what has a bound of seconds; long, because the machine may be busy.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    /// <summary>The timeout for operations that normally take seconds. It is long because the machine may be busy.</summary>
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
 
     private readonly IDisposable _lab;
     private readonly LabSite _site;
 
-    /// <param name="isPatient">For tests that count losses: a node that a busy machine holds up for a moment keeps its addresses.</param>
-    public SiteUnderTest(int nodes, int addresses, bool ownClusterNetwork = false, bool ipv6 = false, bool isPatient = false)
+    /// <param name="slowAdverts">
+    /// Uses a longer advert interval, so that a briefly stalled node keeps its addresses. For tests that count losses.
+    /// </param>
+    public SiteUnderTest(int nodes, int addresses, bool ownClusterNetwork = false, bool ipv6 = false, bool slowAdverts = false)
     {
         LabFixture.Require();
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         Programs.Find("haactors");
-        _lab = LabFixture.Claim();
+        _lab = LabFixture.CreateLab();
         try
         {
             _site = LabSite.Create(Programs.Folder, nodes, addresses, ownClusterNetwork, ipv6);
-            if (isPatient)
-                LabSite.Share("ha.vip-defaults.advert-interval = 300ms");
-            Before = Traces();
+            if (slowAdverts)
+                LabSite.AppendSharedConfig("ha.vip-defaults.advert-interval = 300ms");
+            InitialKernelState = KernelState();
         }
         catch
         {
@@ -36,46 +38,48 @@ internal sealed class SiteUnderTest : IDisposable
 
     public LabSite Lab => _site;
 
-    /// <summary>Rules, routes, loopback addresses and settings of every node before the start.</summary>
-    public string Before { get; }
+    /// <summary>The rules, routes, loopback addresses and settings of every node before it starts.</summary>
+    public string InitialKernelState { get; }
 
-    public string Traces() => _site.Traces();
+    public string KernelState() => _site.HandoverState();
 
     public List<LabNode> Nodes(params string[] names) => [.. names.Select(_site.Node)];
 
-    /// <summary>Waits until nothing is left of planned moves; the failure names what is.</summary>
-    public void AwaitTidy() => Await("every rule, route, address and setting is as before", () => Traces() == Before, Difference);
+    /// <summary>Waits until planned moves have left no kernel state. A failure lists the differences.</summary>
+    public void AwaitKernelStateRestored() => Await("every rule, route, address and setting is as before", () => KernelState() == InitialKernelState, Difference);
 
-    /// <param name="rest">What else the failure tells, after the nodes' own words: where an output is cut, its end is there.</param>
-    public TimeSpan Await(string claim, Func<bool> condition, Func<string>? rest = null)
+    /// <param name="details">
+    /// Additional failure text. It follows the nodes' logs, so it survives when only the end of the output is kept.
+    /// </param>
+    public TimeSpan Await(string description, Func<bool> condition, Func<string>? details = null)
     {
         var start = Stopwatch.GetTimestamp();
         while (!condition())
         {
-            if (Stopwatch.GetElapsedTime(start) > Patience)
-                throw new TimeoutException($"not within {Patience.TotalSeconds:0} s: {claim}{Environment.NewLine}{Account()}{Environment.NewLine}{rest?.Invoke()}");
+            if (Stopwatch.GetElapsedTime(start) > WaitTimeout)
+                throw new TimeoutException($"not within {WaitTimeout.TotalSeconds:0} s: {description}{Environment.NewLine}{Diagnostics()}{Environment.NewLine}{details?.Invoke()}");
             Thread.Sleep(50);
         }
 
         return Stopwatch.GetElapsedTime(start);
     }
 
-    /// <summary>Starts the nodes, and waits until each has its share and the servers are up.</summary>
-    /// <param name="wrapper">Program that starts each in its stead.</param>
-    /// <returns>The owner of the first address, and another.</returns>
-    public (LabNode From, LabNode To) StartPair(params string[] wrapper)
+    /// <summary>Starts all nodes and waits until the addresses are evenly distributed and the servers are up.</summary>
+    /// <param name="wrapper">A command that launches each node.</param>
+    /// <returns>The owner of the first address and one other node.</returns>
+    public (LabNode From, LabNode To) StartAndPickPair(params string[] wrapper)
     {
         foreach (var node in Lab.Nodes)
             node.Start(wrapper);
         Await("one even cluster", () => LabSite.IsOneCluster([.. Lab.Nodes]) && Lab.IsEven([.. Lab.Nodes]));
         Await("servers are up", () => Lab.Addresses.All(address => LabSite.Fetch(address) is not null));
-        // Two may have it for a moment.
+        // Two nodes may briefly hold the address.
         string? owner = null;
         Await("one node has the first address", () => (owner = Lab.Holders().GetValueOrDefault(Lab.Addresses[0])) is not null);
         return (Lab.Node(owner!), Lab.Nodes.First(node => node.Name != owner));
     }
 
-    /// <summary>Moves the first address as an operator does, and waits until it is there.</summary>
+    /// <summary>Moves the first address with the admin command and waits until the move is complete.</summary>
     public void Move(LabNode to)
     {
         var (status, _, error) = to.Pbm("vip", "move", "-vip", "v1", "-node", to.Name);
@@ -91,10 +95,10 @@ internal sealed class SiteUnderTest : IDisposable
 
     private string Difference()
     {
-        string[] before = Before.Split('\n'), now = Traces().Split('\n');
+        string[] before = InitialKernelState.Split('\n'), now = KernelState().Split('\n');
         return $"left: {string.Join(" | ", now.Except(before))}; missing: {string.Join(" | ", before.Except(now))}";
     }
 
-    private string Account() => string.Join(Environment.NewLine, _site.Nodes.Where(node => File.Exists(node.Log)).SelectMany(node =>
-        File.ReadLines(node.Log).TakeLast(25).Prepend($"holds {string.Join(' ', _site.Held(node))}, sees {string.Join(' ', node.Show("node").Select(row => $"{row["name"]}:{row["status"]}"))}").Select(line => $"{node.Name}: {line}")));
+    private string Diagnostics() => string.Join(Environment.NewLine, _site.Nodes.Where(node => File.Exists(node.Log)).SelectMany(node =>
+        File.ReadLines(node.Log).TakeLast(25).Prepend($"holds {string.Join(' ', _site.VipsOn(node))}, sees {string.Join(' ', node.Show("node").Select(row => $"{row["name"]}:{row["status"]}"))}").Select(line => $"{node.Name}: {line}")));
 }

@@ -8,7 +8,7 @@ using HaActors.Lab.Story;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>One address that three real nodes serve together, with connections through it.</summary>
+/// <summary>Three real nodes serve one address together while clients hold connections to it.</summary>
 [Collection(LabCollection.Name)]
 public sealed class SpreadTests
 {
@@ -16,28 +16,28 @@ public sealed class SpreadTests
     private const string Spread = "ha.vip-defaults.spread = connections";
 
     [SkippableFact]
-    public void Death_of_a_node_costs_its_own_connections_only()
+    public void Node_failure_loses_only_that_nodes_connections()
     {
         using var site = Start(out var owner);
-        var crowd = Open(site);
+        var crowd = OpenConnections(site);
         var other = site.Lab.Nodes.First(node => node != owner);
 
-        Lose(other);
+        KillAndCheckLosses(other);
         site.Await("the others have its slots", () => site.Lab.Nodes.All(node => node == other || !SeesAllServe(site, node)));
         other.Start();
         site.Await($"{other.Name} serves again", () => AllServe(site));
-        Lose(owner);
+        KillAndCheckLosses(owner);
         crowd.Stop();
 
-        void Lose(LabNode node)
+        void KillAndCheckLosses(LabNode node)
         {
-            var (own, before) = (LabSite.ConnectionsOf(node), Lost(crowd));
+            var (own, before) = (LabSite.ConnectionsOf(node), CountLostConnections(crowd));
             Assert.InRange(own, 1, Connections - 1);
             node.Kill();
-            var answers = crowd.Answers;
-            site.Await("all go on", () => crowd.Answers > answers + (10 * Connections));
-            var lost = Lost(crowd) - before;
-            Assert.True(lost >= 1 && lost <= own, $"{node.Name} had {own}, and {lost} were lost: {string.Join(" | ", crowd.Errors)}\n{Account(site)}");
+            var answers = crowd.Responses;
+            site.Await("all go on", () => crowd.Responses > answers + (10 * Connections));
+            var lost = CountLostConnections(crowd) - before;
+            Assert.True(lost >= 1 && lost <= own, $"{node.Name} had {own}, and {lost} were lost: {string.Join(" | ", crowd.Errors)}\n{Diagnostics(site)}");
         }
     }
 
@@ -45,49 +45,49 @@ public sealed class SpreadTests
     public void Drain_reload_and_restart_of_every_node_lose_nothing()
     {
         using var site = Start(out var owner);
-        var crowd = Open(site);
+        var crowd = OpenConnections(site);
         var other = site.Lab.Nodes.First(node => node != owner);
 
         Assert.Equal(0, owner.Pbm("node", "drain", "-node", other.Name).Status);
-        site.Await($"{other.Name} gets nobody new", () => Shares(owner) is { } shares && shares.Contains($"{other.Name} none", StringComparison.Ordinal));
-        GoOn("drain");
+        site.Await($"{other.Name} gets nobody new", () => LatestSlotLogLine(owner) is { } shares && shares.Contains($"{other.Name} none", StringComparison.Ordinal));
+        AssertTrafficContinues("drain");
         Assert.Equal(0, owner.Pbm("node", "undrain", "-node", other.Name).Status);
         site.Await($"{other.Name} serves again", () => AllServe(site));
-        GoOn("undrain");
+        AssertTrafficContinues("undrain");
         foreach (var node in site.Lab.Nodes)
             Assert.Equal(0, node.Pbm("config", "reload").Status);
-        GoOn("reload");
+        AssertTrafficContinues("reload");
         site.Move(other);
-        GoOn("move");
+        AssertTrafficContinues("move");
         crowd.Stop();
 
-        // A node that stops waits for its connections, but not for ever.
-        crowd = Open(site, TimeSpan.FromSeconds(2));
+        // A stopping node waits for its connections, but only for a limited time.
+        crowd = OpenConnections(site, TimeSpan.FromSeconds(2));
         foreach (var node in site.Lab.Nodes)
         {
             Assert.Equal(0, node.Stop());
-            GoOn($"stop of {node.Name}");
+            AssertTrafficContinues($"stop of {node.Name}");
             node.Start();
             site.Await($"{node.Name} serves again", () => AllServe(site));
-            GoOn($"start of {node.Name}");
+            AssertTrafficContinues($"start of {node.Name}");
         }
 
         crowd.Stop();
 
-        void GoOn(string what)
+        void AssertTrafficContinues(string what)
         {
-            var answers = crowd.Answers;
-            site.Await("all go on", () => crowd.Answers > answers + (20 * Connections));
-            Assert.True(crowd.Errors.Count == 0, $"{what}: {crowd.Errors.Count}: {string.Join(" | ", crowd.Errors.Take(3))}\n{Account(site)}");
+            var answers = crowd.Responses;
+            site.Await("all go on", () => crowd.Responses > answers + (20 * Connections));
+            Assert.True(crowd.Errors.Count == 0, $"{what}: {crowd.Errors.Count}: {string.Join(" | ", crowd.Errors.Take(3))}\n{Diagnostics(site)}");
         }
     }
 
     [SkippableFact]
-    public void Running_site_changes_to_it_without_a_loss()
+    public void Enabling_spread_on_a_running_site_loses_no_connection()
     {
-        using var site = new SiteUnderTest(nodes: 3, addresses: 1, isPatient: true);
-        _ = site.StartPair();
-        var crowd = LabSite.Crowd(site.Lab.Addresses, Connections, life: null);
+        using var site = new SiteUnderTest(nodes: 3, addresses: 1, slowAdverts: true);
+        _ = site.StartAndPickPair();
+        var crowd = LabSite.StartLoad(site.Lab.Addresses, Connections, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == Connections);
 
         foreach (var node in site.Lab.Nodes)
@@ -97,8 +97,8 @@ public sealed class SpreadTests
         }
 
         site.Await("all serve", () => AllServe(site));
-        var answers = crowd.Answers;
-        site.Await("all go on", () => crowd.Answers > answers + (20 * Connections));
+        var answers = crowd.Responses;
+        site.Await("all go on", () => crowd.Responses > answers + (20 * Connections));
         site.Await("vip show has its connections", () => site.Lab.Nodes[0].Show("vip")[0]["connections"].Split(' ').Sum(share => int.Parse(share.Split(':')[1])) >= Connections);
         Assert.Empty(crowd.Stop().Errors);
     }
@@ -108,19 +108,19 @@ public sealed class SpreadTests
     {
         using var site = Start(out _);
         var address = new IPEndPoint(IPAddress.Parse(site.Lab.Addresses[0]), 5353);
-        var servers = site.Lab.Nodes.Select(node => Answer(node.Name, address)).ToList();
+        var servers = site.Lab.Nodes.Select(node => StartUdpServer(node.Name, address)).ToList();
         var answers = new List<string[]>();
         foreach (var client in Enumerable.Range(201, 20).Select(i => $"10.77.0.{i}"))
         {
             Shell.Run("ip", "-n", LabNetwork.Namespace(LabSite.Client), "addr", "add", $"{client}/32", "dev", "eth0");
-            NamespaceThread.Start(LabSite.Client, () => answers.Add([Ask(client, 10), Ask(client, 10), Ask(client, 4000)])).Join();
+            NamespaceThread.Start(LabSite.Client, () => answers.Add([QueryNodeName(client, 10), QueryNodeName(client, 10), QueryNodeName(client, 4000)])).Join();
         }
 
         servers.ForEach(server => server.Dispose());
         Assert.All(answers, each => Assert.Single(each.Distinct()));
         Assert.Equal(["h1", "h2", "h3"], answers.Select(each => each[0]).Distinct().Order());
 
-        string Ask(string client, int length)
+        string QueryNodeName(string client, int length)
         {
             using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 30_000 };
             socket.Bind(new IPEndPoint(IPAddress.Parse(client), 0));
@@ -131,26 +131,26 @@ public sealed class SpreadTests
     }
 
     [SkippableFact]
-    public void What_others_remove_is_set_again_and_nothing_is_left_at_the_end()
+    public void Externally_removed_kernel_state_is_restored_and_shutdown_leaves_none()
     {
         using var site = Start(out var owner);
         var address = site.Lab.Addresses[0];
         var other = site.Lab.Nodes.First(node => node != owner);
-        var during = site.Traces();
+        var during = site.KernelState();
         Assert.Contains("haactors_slots", during, StringComparison.Ordinal);
 
         foreach (var node in site.Lab.Nodes)
             Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(node.Name), "nft", "flush", "ruleset");
         Shell.Run("ip", "-n", LabNetwork.Namespace(other.Name), "addr", "del", $"{address}/32", "dev", "lo");
-        site.Await("its address is back", () => LabNetwork.Traces(other.Name).Contains($"{address}/32", StringComparison.Ordinal));
-        var crowd = Open(site);
+        site.Await("its address is back", () => LabNetwork.HandoverState(other.Name).Contains($"{address}/32", StringComparison.Ordinal));
+        var crowd = OpenConnections(site);
         Assert.Empty(crowd.Stop().Errors);
-        Assert.Equal(3, site.Lab.Nodes.Count(node => LabNetwork.Traces(node.Name).Contains("haactors_slots", StringComparison.Ordinal)));
+        Assert.Equal(3, site.Lab.Nodes.Count(node => LabNetwork.HandoverState(node.Name).Contains("haactors_slots", StringComparison.Ordinal)));
 
         owner.Kill();
         foreach (var node in site.Lab.Nodes.Where(node => node != owner))
             Assert.Equal(0, node.Stop());
-        site.AwaitTidy();
+        site.AwaitKernelStateRestored();
     }
 
     [SkippableFact]
@@ -175,20 +175,20 @@ public sealed class SpreadTests
         Assert.Equal([node.Name], site.Lab.Nodes.Select(each => each.Name).Where((_, i) => Errors()[i] != before[i]));
         try
         {
-            all.ForEach(each => Assert.NotNull(each.End()));
+            all.ForEach(each => Assert.NotNull(each.CompleteRequest()));
         }
         catch (SocketException e)
         {
-            Assert.Fail($"{e.Message}\n{Account(site)}");
+            Assert.Fail($"{e.Message}\n{Diagnostics(site)}");
         }
 
-        // The third number of the second line that begins with Icmp: InDestUnreachs of RFC 2011, behind InMsgs, InErrors and InCsumErrors.
+        // Reads InDestUnreachs (RFC 2011) from the second line that begins with "Icmp:". It follows InMsgs, InErrors and InCsumErrors.
         string[] Errors() => [.. site.Lab.Nodes.Select(each =>
             Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(each.Name), "cat", "/proc/net/snmp").Split('\n').Last(line => line.StartsWith("Icmp:", StringComparison.Ordinal)).Split(' ')[4])];
     }
 
-    /// <summary>A service of a node that answers every datagram with the node's name, until it is disposed.</summary>
-    private static Socket Answer(string node, IPEndPoint at)
+    /// <summary>Starts a server on a node that replies to every datagram with the node's name, until it is disposed.</summary>
+    private static Socket StartUdpServer(string node, IPEndPoint at)
     {
         Socket socket = null!;
         NamespaceThread.Start(node, () => socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp)).Join();
@@ -205,7 +205,7 @@ public sealed class SpreadTests
         return socket;
     }
 
-    /// <summary>What a router sends that cannot pass on a packet of a server (RFC 1191).</summary>
+    /// <summary>Builds the ICMP message that a router sends when a server's packet is too large to forward (RFC 1191).</summary>
     private static byte[] FragmentationNeeded(IPAddress server, IPEndPoint client)
     {
         var message = new byte[36];
@@ -223,34 +223,34 @@ public sealed class SpreadTests
 
     private static SiteUnderTest Start(out LabNode owner)
     {
-        var site = new SiteUnderTest(nodes: 3, addresses: 1, ipv6: true, isPatient: true);
+        var site = new SiteUnderTest(nodes: 3, addresses: 1, ipv6: true, slowAdverts: true);
         site.Lab.Configure(Spread);
-        (owner, _) = site.StartPair();
+        (owner, _) = site.StartAndPickPair();
         site.Await("all serve", () => AllServe(site));
         return site;
     }
 
-    /// <summary>Half of them over IPv6.</summary>
-    private static ConnectionCrowd Open(SiteUnderTest site, TimeSpan? life = null)
+    /// <summary>Opens the connections, half of them over IPv6.</summary>
+    private static ConnectionLoad OpenConnections(SiteUnderTest site, TimeSpan? life = null)
     {
-        var crowd = LabSite.Crowd([site.Lab.Addresses[0], LabSite.Ipv6Of(site.Lab.Addresses[0])], Connections, life);
+        var crowd = LabSite.StartLoad([site.Lab.Addresses[0], LabSite.Ipv6Of(site.Lab.Addresses[0])], Connections, life);
         site.Await("connections are open", () => crowd.Opened >= Connections);
         return crowd;
     }
 
-    /// <summary>Who comes again at once may be turned away by the dead node's kernel for some milliseconds.</summary>
-    private static int Lost(ConnectionCrowd crowd) => crowd.Errors.Count(error =>
+    /// <summary>Ignores new connections, because the dead node's kernel may reject an immediate reconnect for a few milliseconds.</summary>
+    private static int CountLostConnections(ConnectionLoad crowd) => crowd.Errors.Count(error =>
         error.Contains("long", StringComparison.Ordinal) && !error.Contains("new", StringComparison.Ordinal));
 
     private static bool AllServe(SiteUnderTest site) => site.Lab.Nodes.All(node => SeesAllServe(site, node));
 
     private static bool SeesAllServe(SiteUnderTest site, LabNode node) =>
-        Shares(node) is { } shares && !shares.Contains("none", StringComparison.Ordinal)
+        LatestSlotLogLine(node) is { } shares && !shares.Contains("none", StringComparison.Ordinal)
         && site.Lab.Nodes.All(each => shares.Contains($"{each.Name} ", StringComparison.Ordinal) && !shares.Contains($"{each.Name} 0", StringComparison.Ordinal));
 
-    /// <summary>What the nodes said of their addresses.</summary>
-    private static string Account(SiteUnderTest site) => string.Join('\n', site.Lab.Nodes.SelectMany(node =>
+    /// <summary>Returns the nodes' recent log lines about VIPs.</summary>
+    private static string Diagnostics(SiteUnderTest site) => string.Join('\n', site.Lab.Nodes.SelectMany(node =>
         File.ReadLines(node.Log).Where(line => line.Contains("ha/vips", StringComparison.Ordinal)).TakeLast(30).Prepend(node.Name)));
 
-    private static string? Shares(LabNode node) => File.ReadLines(node.Log).LastOrDefault(line => line.Contains("slots of the nodes", StringComparison.Ordinal));
+    private static string? LatestSlotLogLine(LabNode node) => File.ReadLines(node.Log).LastOrDefault(line => line.Contains("slots of the nodes", StringComparison.Ordinal));
 }

@@ -7,13 +7,13 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class StatusTests
 {
     [SkippableFact]
-    public void Check_follows_different_configurations_and_a_blocked_cluster_port()
+    public void Status_check_warns_of_differing_configurations_and_a_blocked_cluster_port()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, ownClusterNetwork: true, isPatient: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, ownClusterNetwork: true, slowAdverts: true);
         var (first, second) = (site.Lab.Nodes[0], site.Lab.Nodes[1]);
         var (status, output, _) = Check(first);
         Assert.Equal((3, "UNKNOWN:"), (status, output.Split(' ')[0]));
-        site.StartPair();
+        site.StartAndPickPair();
         Await(first, 0, "OK: 2 of 2 addresses served");
 
         Reload(second, "ha.placement.max-moves = 7");

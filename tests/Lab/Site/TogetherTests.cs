@@ -2,11 +2,11 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>A gateway of two nodes, whose inside is on one network and whose outside is on another.</summary>
+/// <summary>A two-node gateway with its inside and outside VIPs on different networks.</summary>
 public sealed class TogetherTests
 {
     [SkippableFact]
-    public void Outside_of_a_gateway_goes_where_its_inside_can_be()
+    public void Outside_vip_fails_over_together_with_the_inside_vip()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, ownClusterNetwork: true);
         site.Lab.Configure("""

@@ -5,7 +5,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>Chromium at a site with TLS that we serve, as configured by default.</summary>
+/// <summary>Runs Chromium against a TLS frontend with default settings.</summary>
 public sealed class BrowserTests
 {
     private const string Host = "a";
@@ -36,11 +36,11 @@ public sealed class BrowserTests
         """;
 
     [SkippableFact]
-    public async Task Browser_speaks_http2_with_a_site_and_opens_a_websocket_there()
+    public async Task Browser_uses_http2_and_opens_a_websocket()
     {
-        Visitor.Require();
+        BrowserSession.Require();
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
-        using var authority = new TestAuthority();
+        using var authority = new TestCa();
         using var site = new EchoSite(new IPEndPoint(IPAddress.Loopback, 8081), Host);
         using var node = new LabNode(Host, Address, Programs.Folder);
         var issued = authority.Issue("site", Address);
@@ -57,8 +57,8 @@ public sealed class BrowserTests
             """, node);
         LabFixture.Until(() => Programs.RunIn(Host, "curl", "-skf", "-m", "5", $"https://{Address}/").Status == 0, TimeSpan.FromSeconds(60), "the site answers");
 
-        await using var visitor = await Visitor.ComeAsync(Host, new() { BaseURL = $"https://{Address}", IgnoreHTTPSErrors = true });
-        Assert.Equal("41 by h2", await visitor.Page.EvaluateAsync<string>(FetchAll));
-        Assert.Equal("hi,long 1000 bye", await visitor.Page.EvaluateAsync<string>(Echo));
+        await using var browser = await BrowserSession.StartAsync(Host, new() { BaseURL = $"https://{Address}", IgnoreHTTPSErrors = true });
+        Assert.Equal("41 by h2", await browser.Page.EvaluateAsync<string>(FetchAll));
+        Assert.Equal("hi,long 1000 bye", await browser.Page.EvaluateAsync<string>(Echo));
     }
 }

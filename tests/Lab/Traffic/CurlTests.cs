@@ -7,7 +7,7 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>Real curl, through us, to real nginx; wrk while settings are replaced.</summary>
+/// <summary>Sends requests from curl through the proxy to nginx, and runs wrk while settings are replaced.</summary>
 [Collection(LabCollection.Name)]
 public sealed class CurlTests
 {
@@ -16,10 +16,10 @@ public sealed class CurlTests
     private readonly int _port = RealService.FreePort();
 
     [SkippableFact]
-    public void Every_manner_of_asking_gets_its_answer()
+    public void Each_request_variant_gets_the_expected_response()
     {
         using var nginx = StartNginx();
-        using var plane = new RealPlane(_port, new HttpSettings { ForwardedFor = true });
+        using var plane = new LoopbackDataPlane(_port, new HttpSettings { ForwardedFor = true });
         var url = $"http://{plane.Endpoint}/small";
 
         Assert.Equal("small file\n", Curl(url));
@@ -39,39 +39,39 @@ public sealed class CurlTests
     public void Large_bodies_arrive_as_they_were_sent()
     {
         using var nginx = StartNginx();
-        using var plane = new RealPlane(_port, new HttpSettings());
+        using var plane = new LoopbackDataPlane(_port, new HttpSettings());
         var file = Path.Combine(nginx.Folder, "big");
         var bytes = new byte[Big];
         new Random(1).NextBytes(bytes);
         File.WriteAllBytes(file, bytes);
         var got = Path.Combine(nginx.Folder, "got");
 
-        // With Content-Length and "Expect: 100-continue", then chunked, then without waiting for the server's consent.
+        // Upload with Content-Length and "Expect: 100-continue", then chunked, then without waiting for 100 Continue.
         Curl("-T", file, $"http://{plane.Endpoint}/put/length");
         Curl("-T", file, "-H", "Transfer-Encoding: chunked", $"http://{plane.Endpoint}/put/chunked");
         Curl("-T", file, "-H", "Expect:", $"http://{plane.Endpoint}/put/at-once");
         foreach (var name in new[] { "length", "chunked", "at-once" })
         {
-            Assert.Equal(Sum(file), Sum(Path.Combine(nginx.Folder, "put", name)));
+            Assert.Equal(Sha256Of(file), Sha256Of(Path.Combine(nginx.Folder, "put", name)));
             Curl("-o", got, $"http://{plane.Endpoint}/put/{name}");
-            Assert.Equal(Sum(file), Sum(got));
+            Assert.Equal(Sha256Of(file), Sha256Of(got));
         }
 
         Curl("-0", "-o", got, $"http://{plane.Endpoint}/put/length");
-        Assert.Equal(Sum(file), Sum(got));
+        Assert.Equal(Sha256Of(file), Sha256Of(got));
         Curl("-r", $"{Big / 2}-", "-o", got, $"http://{plane.Endpoint}/put/length");
         Assert.Equal(Big / 2, new FileInfo(got).Length);
     }
 
-    // wrk counts what broke; a reload that cost one connection would show.
+    // wrk counts errors, so even one connection lost in a reload would show.
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Reload_under_load_costs_nothing(bool isHttp)
+    public void Reload_under_load_causes_no_errors(bool isHttp)
     {
         Skip.IfNot(File.Exists("/usr/bin/wrk"), "needs wrk: Debian package wrk");
         using var nginx = StartNginx();
-        using var plane = new RealPlane(_port, isHttp ? new HttpSettings() : null);
+        using var plane = new LoopbackDataPlane(_port, isHttp ? new HttpSettings() : null);
         using var stop = new CancellationTokenSource();
         var reloads = 0;
         var reloading = Task.Factory.StartNew(
@@ -80,7 +80,7 @@ public sealed class CurlTests
                 while (!stop.Token.WaitHandle.WaitOne(20))
                 {
                     reloads++;
-                    // One of the two is drained and comes back; both are the same nginx.
+                    // Alternately drain and restore one of the two servers. Both are the same nginx.
                     plane.Plane.ReplacePool(plane.Pool with { Balancing = new() { Retries = 3 + (reloads % 2) }, Servers = [.. plane.Pool.Servers.Skip(reloads % 2)] });
                     plane.Plane.OpenFrontend(plane.Frontend with { MaxConnections = 1000 + reloads });
                 }
@@ -106,7 +106,7 @@ public sealed class CurlTests
         return output;
     }
 
-    private static string Sum(string file)
+    private static string Sha256Of(string file)
     {
         using var stream = File.OpenRead(file);
         return Convert.ToHexString(SHA256.HashData(stream));

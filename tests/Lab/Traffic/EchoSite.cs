@@ -11,22 +11,22 @@ using Microsoft.Extensions.Logging;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>A web server of this process: pages, and WebSockets that say all again.</summary>
+/// <summary>An in-process web server with simple pages and a WebSocket echo.</summary>
 internal sealed class EchoSite : IDisposable
 {
     private readonly WebApplication _application;
 
-    /// <param name="host">Of the lab, where it listens; null: this machine.</param>
-    public EchoSite(IPEndPoint endpoint, string? host = null, HttpProtocols speaks = HttpProtocols.Http1)
+    /// <param name="host">The lab host to listen on, or null for this machine.</param>
+    public EchoSite(IPEndPoint endpoint, string? host = null, HttpProtocols protocols = HttpProtocols.Http1)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         if (host is not null)
             builder.WebHost.UseSockets(sockets => sockets.CreateBoundListenSocket = _ => Listen(host, endpoint));
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(endpoint, listen => listen.Protocols = speaks));
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(endpoint, listen => listen.Protocols = protocols));
         _application = builder.Build();
         _application.UseWebSockets();
-        _application.Run(AnswerAsync);
+        _application.Run(HandleRequestAsync);
         _application.StartAsync().GetAwaiter().GetResult();
     }
 
@@ -41,7 +41,7 @@ internal sealed class EchoSite : IDisposable
         return socket!;
     }
 
-    private static async Task AnswerAsync(HttpContext context)
+    private static async Task HandleRequestAsync(HttpContext context)
     {
         if (!context.WebSockets.IsWebSocketRequest)
         {

@@ -4,12 +4,12 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>Calls of .NET's client of gRPC through us to a service on Kestrel.</summary>
+/// <summary>Sends calls from .NET's gRPC client through the proxy to a service on Kestrel.</summary>
 public sealed class GrpcCallTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _authority = new();
 
     public void Dispose() => _authority.Dispose();
 
@@ -23,7 +23,7 @@ public sealed class GrpcCallTests : IDisposable
         using var server = new TextServer(isServerSecure ? _authority.Issue("server") : null);
         using var plane = Plane(server, isClientSecure, isServerSecure);
         using var client = Client(plane);
-        Assert.Equal(TextClient.AllSaid, await client.CallAllAsync());
+        Assert.Equal(TextClient.ExpectedTranscript, await client.CallAllAsync());
     }
 
     [Theory]
@@ -34,8 +34,8 @@ public sealed class GrpcCallTests : IDisposable
         using var server = new TextServer();
         using var plane = Plane(server, isSecure);
         using var client = Client(plane);
-        var error = await Assert.ThrowsAsync<RpcException>(() => client.Ask(TextService.Fail).ResponseAsync);
-        Assert.Equal((StatusCode.ResourceExhausted, TextService.Full), (error.StatusCode, error.Status.Detail));
+        var error = await Assert.ThrowsAsync<RpcException>(() => client.CallUnary(TextService.Fail).ResponseAsync);
+        Assert.Equal((StatusCode.ResourceExhausted, TextService.FailureDetail), (error.StatusCode, error.Status.Detail));
         Assert.Equal("0", error.Trailers.GetValue("x-left"));
         Assert.Equal([0, 255, 10], error.Trailers.GetValueBytes("x-raw-bin"));
     }
@@ -48,54 +48,54 @@ public sealed class GrpcCallTests : IDisposable
         using var server = new TextServer();
         using var plane = Plane(server, isSecure);
         using var client = Client(plane);
-        // The first call takes its time; one that ends before the service has it is never heard of there.
-        await client.Ask("hi").ResponseAsync;
-        using var call = client.Ask(TextService.Wait, new CallOptions(deadline: DateTime.UtcNow.AddSeconds(3)));
+        // Warm up, because the first call is slow and could expire before it reaches the service.
+        await client.CallUnary("hi").ResponseAsync;
+        using var call = client.CallUnary(TextService.Wait, new CallOptions(deadline: DateTime.UtcNow.AddSeconds(3)));
         var error = await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync);
         Assert.Equal(StatusCode.DeadlineExceeded, error.StatusCode);
-        Assert.Equal("/test.Texts/Unary", await server.Service.Ends.ReadAsync().AsTask().WaitAsync(Patience));
+        Assert.Equal("/test.Texts/Unary", await server.Service.CancelledCalls.ReadAsync().AsTask().WaitAsync(WaitTimeout));
     }
 
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Service_hears_of_a_cancelled_call_while_others_go_on(bool isSecure)
+    public async Task Cancellation_reaches_the_service_and_other_calls_continue(bool isSecure)
     {
         using var server = new TextServer();
         using var plane = Plane(server, isSecure);
         using var client = Client(plane);
-        using var other = client.Talk();
-        await SayAsync(other);
-        using var call = client.Talk();
-        await SayAsync(call);
+        using var other = client.CallDuplex();
+        await AssertRoundTripAsync(other);
+        using var call = client.CallDuplex();
+        await AssertRoundTripAsync(call);
 
         call.Dispose();
-        Assert.Equal("/test.Texts/Both", await server.Service.Ends.ReadAsync().AsTask().WaitAsync(Patience));
+        Assert.Equal("/test.Texts/Both", await server.Service.CancelledCalls.ReadAsync().AsTask().WaitAsync(WaitTimeout));
 
-        await SayAsync(other);
+        await AssertRoundTripAsync(other);
         await other.RequestStream.CompleteAsync();
         Assert.False(await other.ResponseStream.MoveNext(default));
         Assert.Equal(StatusCode.OK, other.GetStatus().StatusCode);
-        Assert.False(server.Service.Ends.TryRead(out _));
+        Assert.False(server.Service.CancelledCalls.TryRead(out _));
     }
 
-    private static async Task SayAsync(AsyncDuplexStreamingCall<string, string> call)
+    private static async Task AssertRoundTripAsync(AsyncDuplexStreamingCall<string, string> call)
     {
         await call.RequestStream.WriteAsync("hi");
         Assert.True(await call.ResponseStream.MoveNext(default));
         Assert.Equal("re:hi", call.ResponseStream.Current);
     }
 
-    private TextClient Client(RealPlane plane) => new($"{plane.Endpoint}", plane.Frontend.Tls is null ? null : _authority);
+    private TextClient Client(LoopbackDataPlane plane) => new($"{plane.Endpoint}", plane.Frontend.Tls is null ? null : _authority);
 
-    private RealPlane Plane(TextServer server, bool isClientSecure, bool isServerSecure = false)
+    private LoopbackDataPlane Plane(TextServer server, bool isClientSecure, bool isServerSecure = false)
     {
         var issued = _authority.Issue("proxy");
         var certificate = new TlsCertificate(issued.Certificate, issued.Key, ["proxy"], "1");
-        return new RealPlane(
+        return new LoopbackDataPlane(
             server.Port,
             new HttpSettings(),
-            pool: new HttpPoolSettings { SpeaksHttp2 = true },
+            pool: new HttpPoolSettings { UsesHttp2 = true },
             tls: isClientSecure ? new TlsBindSettings([certificate], ["h2", "http/1.1"], TlsVersion.Tls12, null, false) : null,
             serverTls: isServerSecure ? new TlsServerSettings("server", true, _authority.CaFile) { Protocols = ["h2"] } : null);
     }

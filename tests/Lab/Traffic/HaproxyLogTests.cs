@@ -7,15 +7,15 @@ using HaActors.Net.Model;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>Log and counters beside those of Debian's HAProxy, for the same requests to the same servers.</summary>
-public sealed class HaproxyLogTests : IClassFixture<HaproxyBeside>
+/// <summary>Compares our log and counters with those of Debian's HAProxy, for the same requests and servers.</summary>
+public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
 {
-    private readonly HaproxyBeside _beside;
+    private readonly HaproxyComparisonFixture _fixture;
 
-    public HaproxyLogTests(HaproxyBeside beside) => (_beside = beside).Start();
+    public HaproxyLogTests(HaproxyComparisonFixture fixture) => (_fixture = fixture).Start();
 
-    // What is compared: everything but addresses, dates, durations that are not -1, and sizes of messages, which HAProxy counts in a form of
-    // its own.
+    // Compares everything except addresses, dates, durations other than -1, and message sizes, which HAProxy counts in its own
+    // representation.
     [SkippableTheory]
     [InlineData("GET /?a=b HTTP/1.1\r\nHost: a.test\r\nUser-Agent: long|name\r\n\r\n", "www", "www app/s1")]
     [InlineData("GET /%7b{} HTTP/1.1\r\nHost: a.test\r\nUser-Agent: \"#|\u00e4\r\n\r\n", "www", "{a.test|#22#23#7C#E4}")]
@@ -28,10 +28,10 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyBeside>
     [InlineData("GET /close HTTP/1.1\r\nHost: a.test\r\n\r\n", "www", "SH")]
     [InlineData("GET /half HTTP/1.1\r\nHost: a.test\r\n\r\n", "www", "SD")]
     [InlineData("GET / HTTP/1.1\r\nHost: a.test\r\n\r\n", "down", "SC")]
-    public void Line_of_a_request_says_what_haproxy_says(string request, string frontend, string part)
+    public void Request_log_line_matches_haproxy(string request, string frontend, string part)
     {
-        var ours = Ask(_beside, ours: true, frontend, request);
-        var theirs = Ask(_beside, ours: false, frontend, request);
+        var ours = SendAndGetLogLine(_fixture, ours: true, frontend, request);
+        var theirs = SendAndGetLogLine(_fixture, ours: false, frontend, request);
 
         Assert.Equal(Comparable(theirs), Comparable(ours));
         Assert.Contains(part, ours);
@@ -40,34 +40,34 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyBeside>
     [SkippableTheory]
     [InlineData("GET /a/b?c=d&e HTTP/1.1\r\nHost: a.test\r\n\r\n", "|/a/b|?c=d&e|")]
     [InlineData("GET /404 HTTP/1.1\r\nHost: a.test\r\n\r\n", "GET|/404|/404||HTTP/1.1|404|own|own|plain|s1|127.0.0.1:")]
-    public void Line_of_a_format_of_its_own_says_what_haproxy_says(string request, string part)
+    public void Custom_format_log_line_matches_haproxy(string request, string part)
     {
-        var ours = Ask(_beside, ours: true, "own", request);
-        var theirs = Ask(_beside, ours: false, "own", request);
+        var ours = SendAndGetLogLine(_fixture, ours: true, "own", request);
+        var theirs = SendAndGetLogLine(_fixture, ours: false, "own", request);
 
         Assert.Equal(theirs[theirs.IndexOf(' ')..], ours[ours.IndexOf(' ')..]);
         Assert.Contains(part, ours);
     }
 
     [SkippableFact]
-    public void Counters_have_haproxys_columns_and_their_sums()
+    public void Counter_columns_and_values_match_haproxy()
     {
-        // Of its own: the counters of the other begin with other tests.
-        using var beside = new HaproxyBeside();
-        beside.Start();
-        // Looking whether it listens was a session as well.
-        beside.Tell("clear counters all");
+        // Use a separate fixture, because the shared one has counted other tests.
+        using var fixture = new HaproxyComparisonFixture();
+        fixture.Start();
+        // The readiness check was counted as a session too.
+        fixture.SendHaproxyCommand("clear counters all");
         foreach (var path in new[] { "/", "/404", "/denied", "/returned", "/half" })
         {
-            Ask(beside, ours: true, "www", $"GET {path} HTTP/1.1\r\nHost: a.test\r\n\r\n");
-            Ask(beside, ours: false, "www", $"GET {path} HTTP/1.1\r\nHost: a.test\r\n\r\n");
+            SendAndGetLogLine(fixture, ours: true, "www", $"GET {path} HTTP/1.1\r\nHost: a.test\r\n\r\n");
+            SendAndGetLogLine(fixture, ours: false, "www", $"GET {path} HTTP/1.1\r\nHost: a.test\r\n\r\n");
         }
 
-        var theirs = beside.Tell("show stat").Split('\n');
+        var theirs = fixture.SendHaproxyCommand("show stat").Split('\n');
         Assert.Equal(theirs[0].TrimStart('#', ' ').TrimEnd(','), string.Join(',', HaproxyColumns.All.Select(column => column.Name)));
 
         var ours = HaproxyLines.Of(
-            Settings(beside), beside.Plane.Read(), ImmutableDictionary<string, Actors.Messages.HealthMessages.BackendChanged>.Empty, TimeProvider.System);
+            Settings(fixture), fixture.Plane.Read(), ImmutableDictionary<string, Actors.Messages.HealthMessages.BackendChanged>.Empty, TimeProvider.System);
         string[] same =
         [
             "pxname", "svname", "qcur", "qmax", "scur", "stot", "dreq", "dresp", "ereq", "econ", "eresp", "wretr", "wredis", "type", "hrsp_1xx", "hrsp_2xx", "hrsp_3xx",
@@ -82,12 +82,12 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyBeside>
         }
     }
 
-    private static ServiceSettings Settings(HaproxyBeside beside) => new(
+    private static ServiceSettings Settings(HaproxyComparisonFixture fixture) => new(
         1,
         new NodeSettings("h1", "lo", IPAddress.Loopback, 100),
         [],
-        [beside.Www],
-        [new BackendSettings("app", BalanceAlgorithm.RoundRobin, false, null, [new ServerSettings("s1", "127.0.0.1", beside.Server.Port, 100, false)])]);
+        [fixture.Www],
+        [new BackendSettings("app", BalanceAlgorithm.RoundRobin, false, null, [new ServerSettings("s1", "127.0.0.1", fixture.Server.Port, 100, false)])]);
 
     private static string Comparable(string line)
     {
@@ -99,24 +99,24 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyBeside>
         return string.Join(' ', words);
     }
 
-    private static string Ask(HaproxyBeside beside, bool ours, string frontend, string request)
+    private static string SendAndGetLogLine(HaproxyComparisonFixture fixture, bool ours, string frontend, string request)
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)HaproxyBeside.Patience.TotalMilliseconds };
-        socket.Connect(beside.Of(ours, frontend));
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)HaproxyComparisonFixture.WaitTimeout.TotalMilliseconds };
+        socket.Connect(fixture.EndpointOf(ours, frontend));
         var port = ((IPEndPoint)socket.LocalEndPoint!).Port;
         socket.Send(Encoding.Latin1.GetBytes(request));
-        var line = beside.Line(ours, port);
-        // Not before: an end that comes with a bad request makes HAProxy blame the client's leaving now and then.
+        var line = fixture.LogLine(ours, port);
+        // Shut down only now. If the FIN arrives with a bad request, HAProxy sometimes logs a client abort instead.
         try
         {
             socket.Shutdown(SocketShutdown.Send);
         }
         catch (SocketException)
         {
-            // It was reset behind its answer.
+            // The connection was reset after the response.
         }
 
-        HaproxyBeside.HearAll(socket);
+        HaproxyComparisonFixture.ReadToEnd(socket);
         return line;
     }
 }

@@ -5,7 +5,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>Programs that speak HTTP/2, through us: curl and h2load to nginx and nghttpd, and calls of gRPC to its own server.</summary>
+/// <summary>Proxies real HTTP/2 programs: curl and h2load to nginx and nghttpd, and gRPC calls to gRPC's own server.</summary>
 [Collection(LabCollection.Name)]
 public sealed class Http2ProgramTests
 {
@@ -66,11 +66,11 @@ public sealed class Http2ProgramTests
     private readonly int _port = RealService.FreePort();
 
     [SkippableFact]
-    public void Calls_of_grpc_pass_with_streams_both_ways_and_their_status()
+    public void Grpc_calls_are_proxied_with_bidirectional_streams_and_status()
     {
         using var service = RealService.Prepare(Grpc, "python3-grpcio");
         service.Start([_port], "/usr/bin/python3", "-c", Server, _port.ToString(CultureInfo.InvariantCulture));
-        using var plane = new RealPlane(_port, new HttpSettings(), pool: new HttpPoolSettings { SpeaksHttp2 = true });
+        using var plane = new LoopbackDataPlane(_port, new HttpSettings(), pool: new HttpPoolSettings { UsesHttp2 = true });
 
         Assert.Equal(
             "b're:hi' bye|NOT_FOUND no such thing|3000|b'5000000'|b're:0'|b're:1'|b're:2'|[] OK|CANCELLED|300",
@@ -80,7 +80,7 @@ public sealed class Http2ProgramTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Curl_gets_and_puts_with_servers_of_either_version(bool speaksHttp2)
+    public void Curl_downloads_from_http1_and_http2_servers(bool useHttp2)
     {
         using var service = RealService.Prepare(Nghttpd, "nghttp2-server");
         Skip.IfNot(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
@@ -88,8 +88,8 @@ public sealed class Http2ProgramTests
         new Random(1).NextBytes(bytes);
         var (file, got) = (Path.Combine(service.Folder, "big"), Path.Combine(service.Folder, "got"));
         File.WriteAllBytes(file, bytes);
-        Start(service, speaksHttp2);
-        using var plane = new RealPlane(_port, new HttpSettings(), pool: new HttpPoolSettings { SpeaksHttp2 = speaksHttp2 });
+        Start(service, useHttp2);
+        using var plane = new LoopbackDataPlane(_port, new HttpSettings(), pool: new HttpPoolSettings { UsesHttp2 = useHttp2 });
         foreach (var version in new[] { "--http1.1", "--http2-prior-knowledge" })
         {
             Run("curl", "-sS", "-m", "50", version, "-o", got, $"http://{plane.Endpoint}/big");
@@ -98,15 +98,15 @@ public sealed class Http2ProgramTests
         }
     }
 
-    // h2load counts what broke; a reload that cost one stream would show.
+    // h2load counts errors, so even one stream lost in a reload would show.
     [SkippableFact]
-    public void Reload_costs_no_stream()
+    public void Reload_loses_no_stream()
     {
         Skip.IfNot(File.Exists("/usr/bin/h2load"), "needs h2load: Debian package nghttp2-client");
         using var service = RealService.Prepare("/usr/sbin/nginx", "nginx-light");
         service.Write("big", "small file\n");
-        Start(service, speaksHttp2: false);
-        using var plane = new RealPlane(_port, new HttpSettings());
+        Start(service, useHttp2: false);
+        using var plane = new LoopbackDataPlane(_port, new HttpSettings());
         using var stop = new CancellationTokenSource();
         var reloads = 0;
         var reloading = Task.Factory.StartNew(
@@ -130,9 +130,9 @@ public sealed class Http2ProgramTests
         Assert.InRange(reloads, 2, int.MaxValue);
     }
 
-    private void Start(RealService service, bool speaksHttp2)
+    private void Start(RealService service, bool useHttp2)
     {
-        if (speaksHttp2)
+        if (useHttp2)
             service.Start([_port], Nghttpd, "--no-tls", "-a", "127.0.0.1", "-d", service.Folder, _port.ToString(CultureInfo.InvariantCulture));
         else
             service.StartNginx([_port], $"keepalive_requests 1000000; server {{ listen 127.0.0.1:{_port} backlog=1000; root {service.Folder}; }}");

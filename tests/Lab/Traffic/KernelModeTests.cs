@@ -4,7 +4,9 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>Frontends whose connections Linux passes to two servers, TCP and UDP on one port, while the node's checks tell which of them works.</summary>
+/// <summary>
+/// Tests frontends in kernel mode that forward TCP and UDP on one port to two servers, guided by the node's health checks.
+/// </summary>
 public sealed class KernelModeTests
 {
     private const string Node = "a";
@@ -13,10 +15,10 @@ public sealed class KernelModeTests
     private const string ClientAddress = "10.77.0.3";
     private const int Port = 80;
     private const int ServerPort = 8080;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
-    public void Clients_go_to_servers_that_work_and_nothing_is_left_behind()
+    public void Clients_reach_only_healthy_servers_and_shutdown_leaves_no_kernel_state()
     {
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var hosts = LabFixture.Hosts((Node, $"{Address}/24"), (Client, $"{ClientAddress}/24"), ("s1", "10.77.0.21/24"), ("s2", "10.77.0.22/24"));
@@ -25,8 +27,8 @@ public sealed class KernelModeTests
         var before = State();
         Programs.Serve("s1", "s1", $"10.77.0.21:{ServerPort}");
         Programs.Serve("s2", "s2", $"10.77.0.22:{ServerPort}");
-        using var first = DatagramTalk.Serve("s1", "10.77.0.21", ServerPort);
-        using var second = DatagramTalk.Serve("s2", "10.77.0.22", ServerPort);
+        using var first = UdpTestClient.Serve("s1", "10.77.0.21", ServerPort);
+        using var second = UdpTestClient.Serve("s2", "10.77.0.22", ServerPort);
         using var node = new LabNode(Node, Address, Programs.Folder);
         Programs.Start($$"""
             ha {
@@ -38,47 +40,47 @@ public sealed class KernelModeTests
             """, node);
         Until(() => node.Show("lb").Count(row => row["state"] == "up") == 2, "the servers are up");
 
-        AwaitTurns();
-        Assert.Equal(["s1", "s2"], Enumerable.Range(0, 2).Select(_ => Ask(Node)).Order());
-        var talks = Enumerable.Range(0, 4).Select(_ => DatagramTalk.Begin(Client, Address, Port)).ToArray();
-        Assert.Equal([$"s1 {Address}", $"s1 {Address}", $"s2 {Address}", $"s2 {Address}"], talks.Select(talk => talk.Ask()).Order());
+        AwaitRoundRobin();
+        Assert.Equal(["s1", "s2"], Enumerable.Range(0, 2).Select(_ => FetchServerName(Node)).Order());
+        var udpClients = Enumerable.Range(0, 4).Select(_ => UdpTestClient.Connect(Client, Address, Port)).ToArray();
+        Assert.Equal([$"s1 {Address}", $"s1 {Address}", $"s2 {Address}", $"s2 {Address}"], udpClients.Select(udpClient => udpClient.Query()).Order());
         var held = Enumerable.Range(0, 4).Select(_ => new LongConnection(Client, Address, Port)).ToArray();
         Until(() => node.Show("lb").All(row => row["sessions"] == "2"), "the open connections are shown");
 
-        // Drained: who is there stays, others go elsewhere.
-        Order("set-server", "-backend", "app", "-server", "s1", "-state", "drain");
-        Until(() => Enumerable.Range(0, 4).All(_ => Ask(Client) == "s2"), "nobody new comes to the drained one");
-        Assert.Equal(2, talks.Count(talk => talk.Ask() == $"s1 {Address}"));
-        Order("set-server", "-backend", "app", "-server", "s1", "-state", "ready");
-        Assert.Equal(["s1", "s1", "s2", "s2"], held.Select(each => each.End()).Order());
+        // Drain a server: existing clients stay, new ones go to the other server.
+        RunCommand("set-server", "-backend", "app", "-server", "s1", "-state", "drain");
+        Until(() => Enumerable.Range(0, 4).All(_ => FetchServerName(Client) == "s2"), "nobody new comes to the drained one");
+        Assert.Equal(2, udpClients.Count(udpClient => udpClient.Query() == $"s1 {Address}"));
+        RunCommand("set-server", "-backend", "app", "-server", "s1", "-state", "ready");
+        Assert.Equal(["s1", "s1", "s2", "s2"], held.Select(each => each.CompleteRequest()).Order());
 
-        // A reload of the packet filter takes nothing away.
+        // Flushing the ruleset does not interrupt forwarding.
         var (status, _, error) = Programs.RunIn(Node, "nft", "flush", "ruleset");
         Assert.True(status == 0, error);
-        Assert.NotNull(Ask(Client));
+        Assert.NotNull(FetchServerName(Client));
 
-        // A server's machine dies, which says nothing to anybody.
-        AwaitTurns();
+        // A server's machine fails silently.
+        AwaitRoundRobin();
         held = [.. Enumerable.Range(0, 2).Select(_ => new LongConnection(Client, Address, Port))];
         LabNetwork.SetCable("s1", plugged: false);
         Until(() => node.Show("lb").Any(row => row["state"] == "down"), "its check fails");
-        Until(() => talks.All(talk => talk.Ask() == $"s2 {Address}"), "datagrams of the same clients go to the other one");
-        Assert.All(Enumerable.Range(0, 4), _ => Assert.Equal("s2", Ask(Client)));
-        Assert.Equal([SocketError.ConnectionReset, null], held.Select(EndOf).OrderByDescending(end => end));
+        Until(() => udpClients.All(udpClient => udpClient.Query() == $"s2 {Address}"), "datagrams of the same clients go to the other one");
+        Assert.All(Enumerable.Range(0, 4), _ => Assert.Equal("s2", FetchServerName(Client)));
+        Assert.Equal([SocketError.ConnectionReset, null], held.Select(CompleteAndGetError).OrderByDescending(end => end));
 
         node.Kill();
         Until(() => State() == before, "nothing is left behind");
         node.Start();
-        Until(() => Ask(Client) == "s2", "it serves again");
+        Until(() => FetchServerName(Client) == "s2", "it serves again");
         Assert.Equal(0, node.Stop());
         Assert.Equal(before, State());
 
-        void AwaitTurns() =>
-            Until(() => Enumerable.Range(0, 4).Select(_ => Ask(Client)).Distinct().Order().SequenceEqual(["s1", "s2"]), "connections go to both by turns");
+        void AwaitRoundRobin() =>
+            Until(() => Enumerable.Range(0, 4).Select(_ => FetchServerName(Client)).Distinct().Order().SequenceEqual(["s1", "s2"]), "connections go to both by turns");
 
-        void Order(params string[] order)
+        void RunCommand(params string[] command)
         {
-            var (status, output, error) = node.Pbm(["lb", .. order]);
+            var (status, output, error) = node.Pbm(["lb", .. command]);
             Assert.True(status == 0, $"{output}{error}");
         }
     }
@@ -106,18 +108,18 @@ public sealed class KernelModeTests
             }
 
             """, node);
-        Until(() => Ask(Client) == "own", "the proxy serves");
+        Until(() => FetchServerName(Client) == "own", "the proxy serves");
         var byProxy = Enumerable.Range(0, 3).Select(_ => new LongConnection(Client, Address, Port)).ToArray();
 
         Reload("ha.frontends.www { mode = kernel, backend = app }");
-        Until(() => Ask(Client) == "s1", "Linux serves");
+        Until(() => FetchServerName(Client) == "s1", "Linux serves");
         var byKernel = Enumerable.Range(0, 3).Select(_ => new LongConnection(Client, Address, Port)).ToArray();
-        Assert.Equal("own", byProxy[0].End());
+        Assert.Equal("own", byProxy[0].CompleteRequest());
 
         Reload("");
-        Until(() => Ask(Client) == "own", "the proxy serves again");
-        Assert.All(byKernel, each => Assert.Equal("s1", each.End()));
-        Assert.All(byProxy[1..], each => Assert.Equal("own", each.End()));
+        Until(() => FetchServerName(Client) == "own", "the proxy serves again");
+        Assert.All(byKernel, each => Assert.Equal("s1", each.CompleteRequest()));
+        Assert.All(byProxy[1..], each => Assert.Equal("own", each.CompleteRequest()));
         Until(() => !Programs.RunIn(Node, "nft", "list", "tables").Output.Contains("forward", StringComparison.Ordinal), "nothing is left when the last one has ended");
 
         void Reload(string own)
@@ -128,12 +130,12 @@ public sealed class KernelModeTests
         }
     }
 
-    /// <summary>Null: it was answered.</summary>
-    private static SocketError? EndOf(LongConnection connection)
+    /// <summary>Completes the request and returns the socket error, or null if a response arrived.</summary>
+    private static SocketError? CompleteAndGetError(LongConnection connection)
     {
         try
         {
-            Assert.Equal("s2", connection.End());
+            Assert.Equal("s2", connection.CompleteRequest());
             return null;
         }
         catch (SocketException e)
@@ -142,9 +144,9 @@ public sealed class KernelModeTests
         }
     }
 
-    private static string? Ask(string host) => ConnectProbe.Fetch(host, Address, Port, LabFixture.AnswerLimit)?.Split(':')[0];
+    private static string? FetchServerName(string host) => ConnectProbe.Fetch(host, Address, Port, LabFixture.ResponseTimeout)?.Split(':')[0];
 
     private static string State() => $"{LabNetwork.State(Node)}\n{Programs.RunIn(Node, "sysctl", "net.ipv4.ip_forward", "net.ipv4.conf.eth0.forwarding").Output}";
 
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, Patience, what);
+    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, WaitTimeout, what);
 }

@@ -6,10 +6,10 @@ using HaActors.Net.Model;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>Postfix behind mode tcp: it speaks first, and learns of its client by the PROXY protocol (first seed).</summary>
+/// <summary>Runs Postfix behind mode tcp. It sends first, and gets the client's address from the PROXY protocol (first seed).</summary>
 public sealed class MailTests
 {
-    // The client's own address differs from the proxy's, so that the log tells them apart.
+    // The client's address differs from the proxy's, so that the log distinguishes them.
     private static readonly IPAddress Client = IPAddress.Parse("127.0.0.2");
 
     private readonly int _plain = RealService.FreePort();
@@ -19,36 +19,36 @@ public sealed class MailTests
     [InlineData(ProxyHeader.None, "127.0.0.1")]
     [InlineData(ProxyHeader.Version1, "127.0.0.2")]
     [InlineData(ProxyHeader.Version2, "127.0.0.2")]
-    public void Server_speaks_first_takes_a_letter_and_knows_whose(ProxyHeader header, string seen)
+    public void Smtp_server_greets_first_accepts_a_message_and_logs_the_client_address(ProxyHeader header, string seen)
     {
         using var postfix = StartPostfix();
-        using var plane = new RealPlane(header == ProxyHeader.None ? _plain : _proxied, null, header);
+        using var plane = new LoopbackDataPlane(header == ProxyHeader.None ? _plain : _proxied, null, header);
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = 60_000 };
         socket.Bind(new IPEndPoint(Client, 0));
         socket.Connect(plane.Endpoint);
         using var stream = new NetworkStream(socket);
         using var reader = new StreamReader(stream);
 
-        // Nothing was said to it yet.
+        // The client has not sent anything yet.
         Assert.StartsWith("220 mx.example.org ESMTP", reader.ReadLine());
-        Say(stream, reader, "HELO client.example.org", "250");
-        Say(stream, reader, "MAIL FROM:<a@example.org>", "250");
-        Say(stream, reader, "RCPT TO:<postmaster@mx.example.org>", "250");
-        Say(stream, reader, "DATA", "354");
-        Say(stream, reader, "Subject: a letter\r\n\r\n" + string.Concat(Enumerable.Repeat(new string('x', 70) + "\r\n", 2000)) + ".", "250");
-        Say(stream, reader, "QUIT", "221");
+        SendAndExpect(stream, reader, "HELO client.example.org", "250");
+        SendAndExpect(stream, reader, "MAIL FROM:<a@example.org>", "250");
+        SendAndExpect(stream, reader, "RCPT TO:<postmaster@mx.example.org>", "250");
+        SendAndExpect(stream, reader, "DATA", "354");
+        SendAndExpect(stream, reader, "Subject: a letter\r\n\r\n" + string.Concat(Enumerable.Repeat(new string('x', 70) + "\r\n", 2000)) + ".", "250");
+        SendAndExpect(stream, reader, "QUIT", "221");
         Assert.Null(reader.ReadLine());
 
         Assert.Contains($"connect from unknown[{seen}]", Log(postfix, $"disconnect from unknown[{seen}]"));
     }
 
-    private static void Say(NetworkStream stream, StreamReader reader, string line, string code)
+    private static void SendAndExpect(NetworkStream stream, StreamReader reader, string line, string code)
     {
         stream.Write(System.Text.Encoding.ASCII.GetBytes(line + "\r\n"));
         Assert.StartsWith(code, reader.ReadLine());
     }
 
-    // postlogd writes after the daemon has spoken.
+    // postlogd writes the log after the daemon has replied.
     private static string Log(RealService postfix, string until)
     {
         var file = Path.Combine(postfix.Folder, "log");

@@ -5,7 +5,9 @@ using HaActors.Net.Model;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>nginx on both sides of us, by HTTP/2 in the clear: as the server, and as the client that passes calls of gRPC on.</summary>
+/// <summary>
+/// Runs nginx on either side of the proxy over cleartext HTTP/2: as the server, and as a client that forwards gRPC calls.
+/// </summary>
 public sealed class NginxStreamTests
 {
     private const int Big = 20_000_000;
@@ -15,7 +17,7 @@ public sealed class NginxStreamTests
     [SkippableTheory]
     [InlineData("--http1.1")]
     [InlineData("--http2-prior-knowledge")]
-    public void Server_gets_and_gives_large_bodies_and_trailers(string version)
+    public void Large_bodies_and_trailers_pass_to_and_from_an_http2_server(string version)
     {
         using var nginx = RealService.Prepare("/usr/sbin/nginx", "nginx-light");
         Skip.IfNot(File.Exists("/usr/bin/curl"), "needs curl: Debian package curl");
@@ -32,7 +34,7 @@ public sealed class NginxStreamTests
             # Looks for instructions in the file, and so does not tell its length: curl hears no trailers behind one that was told.
             location /note { ssi on; ssi_types *; add_trailer X-Note "of $server_protocol"; try_files /big =404; }
             """);
-        using var plane = new RealPlane(_port, new HttpSettings(), pool: new HttpPoolSettings { SpeaksHttp2 = true });
+        using var plane = new LoopbackDataPlane(_port, new HttpSettings(), pool: new HttpPoolSettings { UsesHttp2 = true });
         var url = $"http://{plane.Endpoint}";
 
         Assert.Equal("201", Curl(version, "-T", file, $"{url}/put/length"));
@@ -50,18 +52,18 @@ public sealed class NginxStreamTests
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Calls_of_each_kind_pass_with_nginx_before_or_behind_us(bool isBefore)
+    public async Task Grpc_calls_pass_with_nginx_in_front_of_or_behind_the_proxy(bool isNginxInFront)
     {
         using var nginx = RealService.Prepare("/usr/sbin/nginx", "nginx-light");
         using var server = new TextServer();
-        using var plane = new RealPlane(isBefore ? server.Port : _port, new HttpSettings(), pool: new HttpPoolSettings { SpeaksHttp2 = true });
-        var next = isBefore ? $"{plane.Endpoint}" : $"127.0.0.1:{server.Port}";
+        using var plane = new LoopbackDataPlane(isNginxInFront ? server.Port : _port, new HttpSettings(), pool: new HttpPoolSettings { UsesHttp2 = true });
+        var next = isNginxInFront ? $"{plane.Endpoint}" : $"127.0.0.1:{server.Port}";
         Start(nginx, "location / { grpc_pass grpc://next; }", $"upstream next {{ server {next}; keepalive 4; }}");
-        using var client = new TextClient(isBefore ? $"127.0.0.1:{_port}" : $"{plane.Endpoint}");
+        using var client = new TextClient(isNginxInFront ? $"127.0.0.1:{_port}" : $"{plane.Endpoint}");
 
-        Assert.Equal(TextClient.AllSaid, await client.CallAllAsync());
-        var error = await Assert.ThrowsAsync<RpcException>(() => client.Ask(TextService.Fail).ResponseAsync);
-        Assert.Equal((StatusCode.ResourceExhausted, TextService.Full), (error.StatusCode, error.Status.Detail));
+        Assert.Equal(TextClient.ExpectedTranscript, await client.CallAllAsync());
+        var error = await Assert.ThrowsAsync<RpcException>(() => client.CallUnary(TextService.Fail).ResponseAsync);
+        Assert.Equal((StatusCode.ResourceExhausted, TextService.FailureDetail), (error.StatusCode, error.Status.Detail));
     }
 
     private void Start(RealService nginx, string server, string more = "") => nginx.StartNginx([_port], $$"""
@@ -73,8 +75,8 @@ public sealed class NginxStreamTests
         }
         """);
 
-    /// <summary>Runs curl, which ends well.</summary>
-    /// <returns>The status of the answer.</returns>
+    /// <summary>Runs curl and asserts that it succeeds.</summary>
+    /// <returns>The response status.</returns>
     private static string Curl(params string[] arguments)
     {
         var (status, output, error) = Shell.Try("curl", ["-sS", "-m", "50", "-w", "%{stderr}%{http_code}", .. arguments]);

@@ -4,7 +4,9 @@ using HaActors.Net.Model;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>PROXY headers between real programs and us, in and out: HAProxy or curl before us, nginx or HAProxy behind us.</summary>
+/// <summary>
+/// Tests incoming and outgoing PROXY headers with real programs: HAProxy or curl in front of the proxy, nginx or HAProxy behind it.
+/// </summary>
 public sealed class ProxyProtocolTests
 {
     private const string Client = "127.0.0.9";
@@ -17,26 +19,26 @@ public sealed class ProxyProtocolTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Client_of_the_first_program_is_known_to_the_last(bool isHttp)
+    public void Client_address_is_preserved_across_the_proxy_chain(bool isHttp)
     {
         var http = isHttp ? new HttpSettings() : null;
         foreach (var header in new[] { ProxyHeader.Version1, ProxyHeader.Version2 })
         {
-            using var nginxBehind = new RealPlane(_nginx, http, header, acceptsProxy: true);
-            using var haproxyBehind = new RealPlane(_behind, http, header, acceptsProxy: true);
+            using var nginxBehind = new LoopbackDataPlane(_nginx, http, header, acceptsProxy: true);
+            using var haproxyBehind = new LoopbackDataPlane(_behind, http, header, acceptsProxy: true);
             using var nginx = StartNginx();
             foreach (var plane in new[] { nginxBehind, haproxyBehind })
             {
                 using var haproxy = StartHaproxy(plane);
-                // Each knows the address and the port that curl says it has come from.
+                // Each server must see the local address and port that curl reports.
                 foreach (var port in new[] { _before1, _before2 })
-                    KnowsTheClient("--interface", Client, $"http://127.0.0.1:{port}/");
-                KnowsTheClient("--haproxy-protocol", $"http://{plane.Endpoint}/");
+                    AssertServerSeesClient("--interface", Client, $"http://127.0.0.1:{port}/");
+                AssertServerSeesClient("--haproxy-protocol", $"http://{plane.Endpoint}/");
             }
         }
     }
 
-    private static void KnowsTheClient(params string[] arguments)
+    private static void AssertServerSeesClient(params string[] arguments)
     {
         var (status, output, error) = Shell.Try("curl", ["-sS", "-m", "50", "-w", "%{local_ip}:%{local_port}", .. arguments]);
         Assert.True(status == 0, error);
@@ -57,7 +59,7 @@ public sealed class ProxyProtocolTests
         return nginx;
     }
 
-    private RealService StartHaproxy(RealPlane plane)
+    private RealService StartHaproxy(LoopbackDataPlane plane)
     {
         var haproxy = RealService.Prepare("/usr/sbin/haproxy", "haproxy");
         haproxy.Start([_before1, _before2, _behind], "haproxy", "-db", "-f", haproxy.Write("haproxy.cfg", $$"""

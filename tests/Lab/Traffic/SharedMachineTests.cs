@@ -160,7 +160,7 @@ public sealed class SharedMachineTests
 
         public void Open(string bind) => NamespaceThread.Start("a", () =>
         {
-            _forwarding = new KernelForwarding(new SystemNews(), _ => { }, problems: Problems);
+            _forwarding = new KernelForwarding(new KernelDriftEvents(), _ => { }, problems: Problems);
             _forwarding.Replace(new ServerPool("logs", BalanceAlgorithm.RoundRobin, [PoolServer]));
             _forwarding.Open(Frontend(bind));
         }).Join();
@@ -173,7 +173,7 @@ public sealed class SharedMachineTests
                 _ = _forwarding?.Read();
                 return condition();
             },
-            LabFixture.AnswerLimit,
+            LabFixture.ResponseTimeout,
             what);
 
         public bool HasArrived() => _server.Available > 0;

@@ -9,7 +9,7 @@ public sealed class SourceClientTests
     private const string Address = "10.77.0.11";
     private const string ServersSide = "10.78.0.1";
     private const string Server = "10.78.0.5";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
     public void Server_sees_the_address_of_each_client()
@@ -19,7 +19,7 @@ public sealed class SourceClientTests
         using var hosts = LabFixture.Hosts((Node, $"{Address}/24"), ("c", "10.77.0.3/24"), ("d", "10.77.0.4/24"), ("web", $"{Server}/24"));
         Shell.Run("ip", "-n", LabNetwork.Namespace(Node), "addr", "add", $"{ServersSide}/24", "dev", "eth0");
         Shell.Run("ip", "-n", LabNetwork.Namespace("web"), "route", "add", "default", "via", ServersSide);
-        TakeInAnswers();
+        RouteRepliesLocally();
         using var nginx = StartNginx();
         using var node = new LabNode(Node, Address, Programs.Folder);
         Programs.Start($$"""
@@ -37,22 +37,22 @@ public sealed class SourceClientTests
             }
 
             """, node);
-        Assert.True(SpinWait.SpinUntil(() => node.Show("lb").Count(row => row["state"] == "up") == 2, Patience), "the servers come up");
-        // By turns and over connections that go on: none serves another's client.
+        Assert.True(SpinWait.SpinUntil(() => node.Show("lb").Count(row => row["state"] == "up") == 2, WaitTimeout), "the servers come up");
+        // Alternate between clients over keep-alive connections. No server connection may be reused for another client.
         for (var i = 0; i < 3; i++)
         {
             foreach (var port in new[] { 80, 81 })
             {
-                Assert.Equal("10.77.0.3\n10.77.0.3\n", Ask("c", port));
-                Assert.Equal("10.77.0.4\n10.77.0.4\n", Ask("d", port));
+                Assert.Equal("10.77.0.3\n10.77.0.3\n", FetchTwice("c", port));
+                Assert.Equal("10.77.0.4\n10.77.0.4\n", FetchTwice("d", port));
             }
         }
 
-        Assert.Equal($"{ServersSide}\n{ServersSide}\n", Ask("c", 82));
+        Assert.Equal($"{ServersSide}\n{ServersSide}\n", FetchTwice("c", 82));
     }
 
-    // What docs/servers.md tells to do on a node.
-    private static void TakeInAnswers()
+    // Applies the node setup from docs/servers.md.
+    private static void RouteRepliesLocally()
     {
         string[][] commands =
         [
@@ -89,7 +89,7 @@ public sealed class SourceClientTests
         return Shell.Start(Path.Combine(LabNetwork.StateFolder, "nginx.log"), "ip", "netns", "exec", LabNetwork.Namespace("web"), "/usr/sbin/nginx", "-c", file);
     }
 
-    private static string Ask(string host, int port)
+    private static string FetchTwice(string host, int port)
     {
         var url = $"http://{Address}:{port}/";
         var (status, output, error) = Programs.RunIn(host, "curl", "-sS", "-m", "20", url, url);

@@ -9,20 +9,20 @@ namespace HaActors.Lab.Tests.Traffic;
 /// <summary>Calls <see cref="TextService"/> over one connection.</summary>
 internal sealed class TextClient : IDisposable
 {
-    /// <summary>What <see cref="CallAllAsync"/> returns if all goes well.</summary>
-    public const string AllSaid = "re:hi bye|3000003|5000000|3000|re:0|re:1|re:2|OK";
+    /// <summary>The result of <see cref="CallAllAsync"/> on success.</summary>
+    public const string ExpectedTranscript = "re:hi bye|3000003|5000000|3000|re:0|re:1|re:2|OK";
 
     private readonly GrpcChannel _channel;
     private readonly CallInvoker _calls;
 
-    /// <param name="authority">Vouches for the server; null: it is spoken to in the clear.</param>
-    public TextClient(string endpoint, TestAuthority? authority = null)
+    /// <param name="authority">The CA that signed the server's certificate, or null for plaintext.</param>
+    public TextClient(string endpoint, TestCa? authority = null)
     {
         var handler = new SocketsHttpHandler { UseProxy = false };
         if (authority is not null)
         {
             var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            policy.CustomTrustStore.Add(authority.Own);
+            policy.CustomTrustStore.Add(authority.RootCertificate);
             handler.SslOptions = new SslClientAuthenticationOptions { CertificateChainPolicy = policy };
         }
 
@@ -31,46 +31,46 @@ internal sealed class TextClient : IDisposable
         _calls = _channel.CreateCallInvoker();
     }
 
-    public AsyncUnaryCall<string> Ask(string request, CallOptions options = default) => _calls.AsyncUnaryCall(TextService.Unary, null, options, request);
+    public AsyncUnaryCall<string> CallUnary(string request, CallOptions options = default) => _calls.AsyncUnaryCall(TextService.Unary, null, options, request);
 
-    public AsyncDuplexStreamingCall<string, string> Talk(CallOptions options = default) => _calls.AsyncDuplexStreamingCall(TextService.Both, null, options);
+    public AsyncDuplexStreamingCall<string, string> CallDuplex(CallOptions options = default) => _calls.AsyncDuplexStreamingCall(TextService.Both, null, options);
 
-    /// <summary>Makes a call of each kind, with messages of some MB.</summary>
-    /// <returns>What the service said; <see cref="AllSaid"/>.</returns>
+    /// <summary>Makes a call of each kind, with messages of several MB.</summary>
+    /// <returns>The service's responses; see <see cref="ExpectedTranscript"/>.</returns>
     public async Task<string> CallAllAsync()
     {
-        var said = new List<string>();
-        using (var call = Ask("hi"))
-            said.Add($"{await call.ResponseAsync} {call.GetTrailers().GetValue("x-note")}");
-        using (var call = Ask(new string('a', 3_000_000)))
-            said.Add($"{(await call.ResponseAsync).Length}");
+        var responses = new List<string>();
+        using (var call = CallUnary("hi"))
+            responses.Add($"{await call.ResponseAsync} {call.GetTrailers().GetValue("x-note")}");
+        using (var call = CallUnary(new string('a', 3_000_000)))
+            responses.Add($"{(await call.ResponseAsync).Length}");
 
         using (var call = _calls.AsyncClientStreamingCall(TextService.Up, null, default))
         {
             for (var i = 0; i < 50; i++)
                 await call.RequestStream.WriteAsync(new string('a', 100_000));
             await call.RequestStream.CompleteAsync();
-            said.Add(await call.ResponseAsync);
+            responses.Add(await call.ResponseAsync);
         }
 
         using (var call = _calls.AsyncServerStreamingCall(TextService.Down, null, default, "3000"))
-            said.Add($"{await call.ResponseStream.ReadAllAsync().CountAsync()}");
+            responses.Add($"{await call.ResponseStream.ReadAllAsync().CountAsync()}");
 
-        using (var call = Talk())
+        using (var call = CallDuplex())
         {
             for (var i = 0; i < 3; i++)
             {
                 await call.RequestStream.WriteAsync($"{i}");
                 Assert.True(await call.ResponseStream.MoveNext(default));
-                said.Add(call.ResponseStream.Current);
+                responses.Add(call.ResponseStream.Current);
             }
 
             await call.RequestStream.CompleteAsync();
             Assert.False(await call.ResponseStream.MoveNext(default));
-            said.Add($"{call.GetStatus().StatusCode}");
+            responses.Add($"{call.GetStatus().StatusCode}");
         }
 
-        return string.Join('|', said);
+        return string.Join('|', responses);
     }
 
     public void Dispose() => _channel.Dispose();

@@ -15,7 +15,7 @@ internal sealed class TextServer : IDisposable
 {
     private readonly WebApplication _application;
 
-    /// <param name="issued">Its certificate; null: it speaks in the clear.</param>
+    /// <param name="issued">The server's certificate, or null for plaintext.</param>
     public TextServer(IssuedCertificate? issued = null)
     {
         var builder = WebApplication.CreateSlimBuilder();

@@ -4,37 +4,37 @@ using Grpc.Core;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>A service of gRPC whose messages are texts, with a method of each kind.</summary>
+/// <summary>A gRPC service with string messages and one method of each kind.</summary>
 internal sealed class TextService : IServiceMethodProvider<TextService>
 {
-    /// <summary>Asked for by <see cref="Unary"/>: no answer until the call is off.</summary>
+    /// <summary>A request for <see cref="Unary"/> that gets no response until the call is cancelled.</summary>
     public const string Wait = "wait";
 
-    /// <summary>Asked for by <see cref="Unary"/>: a status other than OK, with trailers.</summary>
+    /// <summary>A request for <see cref="Unary"/> that gets an error status with trailers.</summary>
     public const string Fail = "fail";
 
-    /// <summary>What that status says.</summary>
-    public const string Full = "100 % full: größer geht nicht";
+    /// <summary>The detail text of that error status.</summary>
+    public const string FailureDetail = "100 % full: größer geht nicht";
 
     public static readonly Method<string, string> Unary = Of(MethodType.Unary, nameof(Unary));
 
-    /// <summary>How many characters there were.</summary>
+    /// <summary>Returns the number of characters received.</summary>
     public static readonly Method<string, string> Up = Of(MethodType.ClientStreaming, nameof(Up));
 
-    /// <summary>As many messages as the request says.</summary>
+    /// <summary>Returns the requested number of messages.</summary>
     public static readonly Method<string, string> Down = Of(MethodType.ServerStreaming, nameof(Down));
 
-    /// <summary>An answer to each message, before the next one comes.</summary>
+    /// <summary>Responds to each message before reading the next.</summary>
     public static readonly Method<string, string> Both = Of(MethodType.DuplexStreaming, nameof(Both));
 
-    private readonly Channel<string> _ends = Channel.CreateUnbounded<string>();
+    private readonly Channel<string> _cancelledCalls = Channel.CreateUnbounded<string>();
 
-    /// <summary>The methods whose callers have gone, as the service hears of it.</summary>
-    public ChannelReader<string> Ends => _ends.Reader;
+    /// <summary>The method names of cancelled calls, in the order in which the service sees the cancellations.</summary>
+    public ChannelReader<string> CancelledCalls => _cancelledCalls.Reader;
 
     public void OnServiceMethodDiscovery(ServiceMethodProviderContext<TextService> context)
     {
-        context.AddUnaryMethod(Unary, [], (_, request, call) => AnswerAsync(request, call));
+        context.AddUnaryMethod(Unary, [], (_, request, call) => HandleUnaryAsync(request, call));
         context.AddClientStreamingMethod(Up, [], async (_, requests, _) =>
         {
             var length = 0;
@@ -42,15 +42,15 @@ internal sealed class TextService : IServiceMethodProvider<TextService>
                 length += request.Length;
             return $"{length}";
         });
-        context.AddServerStreamingMethod(Down, [], async (_, request, answers, _) =>
+        context.AddServerStreamingMethod(Down, [], async (_, request, responses, _) =>
         {
             for (var i = 0; i < int.Parse(request); i++)
-                await answers.WriteAsync(new string('x', 1000));
+                await responses.WriteAsync(new string('x', 1000));
         });
-        context.AddDuplexStreamingMethod(Both, [], (_, requests, answers, call) => UntilGoneAsync(call, async () =>
+        context.AddDuplexStreamingMethod(Both, [], (_, requests, responses, call) => RecordCancellationAsync(call, async () =>
         {
             await foreach (var request in requests.ReadAllAsync(call.CancellationToken))
-                await answers.WriteAsync($"re:{request}");
+                await responses.WriteAsync($"re:{request}");
             return "";
         }));
     }
@@ -58,13 +58,13 @@ internal sealed class TextService : IServiceMethodProvider<TextService>
     private static Method<string, string> Of(MethodType type, string name) =>
         new(type, "test.Texts", name, Marshallers.StringMarshaller, Marshallers.StringMarshaller);
 
-    private async Task<string> AnswerAsync(string request, ServerCallContext call)
+    private async Task<string> HandleUnaryAsync(string request, ServerCallContext call)
     {
         if (request == Fail)
-            throw new RpcException(new Status(StatusCode.ResourceExhausted, Full), new Metadata { { "x-left", "0" }, { "x-raw-bin", [0, 255, 10] } });
+            throw new RpcException(new Status(StatusCode.ResourceExhausted, FailureDetail), new Metadata { { "x-left", "0" }, { "x-raw-bin", [0, 255, 10] } });
         if (request == Wait)
         {
-            return await UntilGoneAsync(call, async () =>
+            return await RecordCancellationAsync(call, async () =>
             {
                 await Task.Delay(Timeout.Infinite, call.CancellationToken);
                 return "";
@@ -75,7 +75,7 @@ internal sealed class TextService : IServiceMethodProvider<TextService>
         return $"re:{request}";
     }
 
-    private async Task<string> UntilGoneAsync(ServerCallContext call, Func<Task<string>> work)
+    private async Task<string> RecordCancellationAsync(ServerCallContext call, Func<Task<string>> work)
     {
         try
         {
@@ -83,7 +83,7 @@ internal sealed class TextService : IServiceMethodProvider<TextService>
         }
         catch (Exception) when (call.CancellationToken.IsCancellationRequested)
         {
-            _ends.Writer.TryWrite(call.Method);
+            _cancelledCalls.Writer.TryWrite(call.Method);
             throw;
         }
     }

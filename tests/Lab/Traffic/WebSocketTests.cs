@@ -6,25 +6,25 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>WebSockets of .NET's client through us to Kestrel, by either version of HTTP.</summary>
+/// <summary>Proxies WebSockets from .NET's client to Kestrel, over HTTP/1.1 and HTTP/2.</summary>
 public sealed class WebSocketTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Messages_and_the_goodbye_pass(bool isClientHttp2, bool isServerHttp2)
+    public async Task Messages_and_close_handshake_are_proxied(bool isClientHttp2, bool isServerHttp2)
     {
-        using var site = new EchoSite(new IPEndPoint(IPAddress.Loopback, 0), speaks: isServerHttp2 ? HttpProtocols.Http2 : HttpProtocols.Http1);
-        using var plane = new RealPlane(site.Port, new HttpSettings(), pool: new HttpPoolSettings { SpeaksHttp2 = isServerHttp2 });
+        using var site = new EchoSite(new IPEndPoint(IPAddress.Loopback, 0), protocols: isServerHttp2 ? HttpProtocols.Http2 : HttpProtocols.Http1);
+        using var plane = new LoopbackDataPlane(site.Port, new HttpSettings(), pool: new HttpPoolSettings { UsesHttp2 = isServerHttp2 });
         using var handler = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });
         using var socket = new ClientWebSocket();
         socket.Options.HttpVersion = isClientHttp2 ? HttpVersion.Version20 : HttpVersion.Version11;
         socket.Options.HttpVersionPolicy = HttpVersionPolicy.RequestVersionExact;
-        using var end = new CancellationTokenSource(Patience);
+        using var end = new CancellationTokenSource(WaitTimeout);
         await socket.ConnectAsync(new Uri($"ws://{plane.Endpoint}/"), handler, end.Token);
 
         var bytes = new byte[300_000];

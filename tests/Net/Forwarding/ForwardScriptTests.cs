@@ -11,7 +11,7 @@ namespace HaActors.Net.Tests.Forwarding;
 public sealed class ForwardScriptTests
 {
     [Fact]
-    public void Servers_take_turns_by_their_weights()
+    public void Round_robin_rules_follow_server_weights()
     {
         var script = Script(Frontend("web", "app", ["10.0.0.1:80", "10.0.0.1:81"]), Pool("app", BalanceAlgorithm.RoundRobin, ("10.0.0.5:8080", 200), ("10.0.0.6:8080", 100)));
 
@@ -42,7 +42,7 @@ public sealed class ForwardScriptTests
     }
 
     [Fact]
-    public void Port_of_one_address_goes_before_that_of_all()
+    public void Specific_bind_precedes_wildcard_bind()
     {
         var script = new ForwardScript("", [Frontend("any", "a", ["0.0.0.0:80"]), Frontend("one", "b", ["10.0.0.1:80"])], new[]
         {
@@ -56,7 +56,7 @@ public sealed class ForwardScriptTests
     }
 
     [Fact]
-    public void Client_that_its_server_knows_goes_on_through_any_node()
+    public void Source_hash_with_client_address_lets_connections_continue_on_any_node()
     {
         var settings = new BalanceSettings { SourceClient = true };
         var rules = Rules(Script(Frontend("web", "app", ["10.0.0.1:80"]), Pool("app", BalanceAlgorithm.Source, ("10.0.0.5:8080", 1)) with { Balancing = settings }));
@@ -66,14 +66,14 @@ public sealed class ForwardScriptTests
             ["add rule inet haactors_forward out ip saddr 10.0.0.5 tcp sport 8080 tcp flags & (fin | syn | rst | ack) != syn snat ip to 10.0.0.1:80"],
             rules.Where(rule => rule.Contains(" out ", StringComparison.Ordinal)));
 
-        // By turns, each node would choose another server; and of two places it is not known where the client connected to.
+        // With round robin, each node would choose a different server. With two binds, the address that the client connected to is unknown.
         rules = Rules(Script(Frontend("web", "app", ["10.0.0.1:80", "10.0.0.1:81"]), Pool("app", BalanceAlgorithm.RoundRobin, ("10.0.0.5:8080", 1)) with { Balancing = settings }));
         Assert.Contains("add rule inet haactors_forward binds ip daddr 10.0.0.1 tcp dport { 80, 81 } tcp flags & (fin | syn | rst | ack) == syn counter name f0 goto b0_4", rules);
         Assert.DoesNotContain(rules, rule => rule.Contains(" out ", StringComparison.Ordinal));
     }
 
     [SkippableFact]
-    public Task Kernel_takes_every_kind_of_rule_and_counts_from_zero() => OwnNetwork.Run(() =>
+    public Task Kernel_accepts_every_rule_type_and_counters_start_at_zero() => TestNetworkNamespace.Run(() =>
     {
         Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
         using var library = new NftLibrary();

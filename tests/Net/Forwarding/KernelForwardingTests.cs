@@ -10,22 +10,22 @@ using HaActors.Net.Tests.Link;
 
 namespace HaActors.Net.Tests.Forwarding;
 
-/// <summary>What is set in a kernel's network namespace, and what becomes of it.</summary>
+/// <summary>Tests how kernel forwarding applies, restores and removes its state in a network namespace.</summary>
 public sealed class KernelForwardingTests
 {
     private const string IpForward = "net/ipv4/ip_forward";
     private const string Forwarding = "net/ipv4/conf/eth0/forwarding";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public Task What_others_take_away_comes_back_and_goes_in_the_end(bool ownsTables) => Run(nft =>
+    public Task Externally_removed_state_is_restored_and_is_cleaned_up_on_dispose(bool ownsTables) => Run(nft =>
     {
         var losses = new ConcurrentQueue<string>();
-        var news = new SystemNews();
-        news.Lost += loss => losses.Enqueue(loss.What);
-        using (var forwarding = new KernelForwarding(news, _ => { }, ownsTables))
+        var driftEvents = new KernelDriftEvents();
+        driftEvents.Lost += loss => losses.Enqueue(loss.Description);
+        using (var forwarding = new KernelForwarding(driftEvents, _ => { }, ownsTables))
         {
             forwarding.Replace(new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
             forwarding.Open(Frontend("10.0.0.1:80"));
@@ -34,9 +34,9 @@ public sealed class KernelForwardingTests
 
             Assert.True(nft.TryRun("flush ruleset", out _));
             SystemSettings.Write(Forwarding, 0);
-            Assert.True(SpinWait.SpinUntil(() => Rules(nft).Contains("dnat ip to 10.0.0.5:80", StringComparison.Ordinal) && SystemSettings.Read(Forwarding) == 1, Patience));
-            // Nobody can flush tables that are owned; the others come back before it is told.
-            Assert.True(ownsTables || SpinWait.SpinUntil(HasLostTable, Patience));
+            Assert.True(SpinWait.SpinUntil(() => Rules(nft).Contains("dnat ip to 10.0.0.5:80", StringComparison.Ordinal) && SystemSettings.Read(Forwarding) == 1, TestTimeout));
+            // Owned tables cannot be flushed. Other tables are restored before the loss is reported.
+            Assert.True(ownsTables || SpinWait.SpinUntil(HasLostTable, TestTimeout));
             Assert.Equal(!ownsTables, HasLostTable());
         }
 
@@ -50,10 +50,10 @@ public sealed class KernelForwardingTests
     [SkippableTheory]
     [InlineData(BalanceAlgorithm.Source, 1)]
     [InlineData(BalanceAlgorithm.RoundRobin, 0)]
-    public Task Tracking_is_liberal_only_while_connections_may_come_from_another_node(BalanceAlgorithm balance, int expected) => Run(nft =>
+    public Task Conntrack_is_liberal_only_while_connections_can_move_between_nodes(BalanceAlgorithm balance, int expected) => Run(nft =>
     {
         const string liberal = "net/netfilter/nf_conntrack_tcp_be_liberal";
-        using (var forwarding = new KernelForwarding(new SystemNews(), _ => { }))
+        using (var forwarding = new KernelForwarding(new KernelDriftEvents(), _ => { }))
         {
             forwarding.Replace(new ServerPool("app", balance, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]) { Balancing = new() { SourceClient = true } });
             forwarding.Open(Frontend("10.0.0.1:80"));
@@ -66,17 +66,17 @@ public sealed class KernelForwardingTests
         Assert.Equal("", tables);
     });
 
-    /// <summary>Whoever drains a node waits for the reading that has no connections.</summary>
+    /// <summary>Draining a node waits for a poll that finds no connections.</summary>
     [Theory]
     [InlineData(0, 100)]
     [InlineData(50, 1_000)]
     [InlineData(30_000, 10_000)]
-    public void Look_that_took_long_does_not_keep_the_next_waiting(long took, long pause) => Assert.Equal(pause, KernelForwarding.PauseAfter(took));
+    public void Pause_after_a_slow_poll_is_capped(long took, long pause) => Assert.Equal(pause, KernelForwarding.PauseAfter(took));
 
     [SkippableFact]
-    public Task Refused_frontend_leaves_nothing() => Run(nft =>
+    public Task Rejected_frontend_leaves_no_kernel_state() => Run(nft =>
     {
-        using var forwarding = new KernelForwarding(new SystemNews(), _ => { });
+        using var forwarding = new KernelForwarding(new KernelDriftEvents(), _ => { });
 
         var refusal = Assert.Throws<ListenException>(() => forwarding.Open(Frontend("[2001:db8::1]:80")));
 
@@ -86,35 +86,35 @@ public sealed class KernelForwardingTests
         Assert.Equal("", tables);
     });
 
-    /// <summary>Nobody will tell this machine of their end.</summary>
+    /// <summary>This host will never see these connections close.</summary>
     [SkippableFact]
-    public Task Connections_to_an_address_that_has_gone_are_not_counted() => Run(_ =>
+    public Task Connections_to_a_removed_address_are_not_counted() => Run(_ =>
     {
-        OwnNetwork.Ip("link set lo up");
-        OwnNetwork.Ip("addr add 10.0.0.5/32 dev lo");
-        OwnNetwork.Ip("addr add 10.0.0.1/32 dev lo");
+        TestNetworkNamespace.Ip("link set lo up");
+        TestNetworkNamespace.Ip("addr add 10.0.0.5/32 dev lo");
+        TestNetworkNamespace.Ip("addr add 10.0.0.1/32 dev lo");
         using var server = new TcpListener(IPEndPoint.Parse("10.0.0.5:80"));
         server.Start();
-        using var forwarding = new KernelForwarding(new SystemNews(), _ => { });
+        using var forwarding = new KernelForwarding(new KernelDriftEvents(), _ => { });
         forwarding.Replace(new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
         forwarding.Open(Frontend("10.0.0.1:80"));
         using var client = new TcpClient("10.0.0.1", 80);
-        Assert.True(SpinWait.SpinUntil(() => forwarding.Read().Sessions == 1, Patience));
+        Assert.True(SpinWait.SpinUntil(() => forwarding.Read().Sessions == 1, TestTimeout));
 
-        OwnNetwork.Ip("addr del 10.0.0.1/32 dev lo");
+        TestNetworkNamespace.Ip("addr del 10.0.0.1/32 dev lo");
 
-        Assert.True(SpinWait.SpinUntil(() => forwarding.Read().Sessions == 0, Patience));
+        Assert.True(SpinWait.SpinUntil(() => forwarding.Read().Sessions == 0, TestTimeout));
     });
 
     [SkippableFact]
-    public Task Next_run_undoes_what_one_without_a_guard_has_left() => Run(nft =>
+    public Task Next_start_cleans_up_after_a_crash_without_a_guard() => Run(nft =>
     {
         Assert.True(nft.TryRun($"add table inet {ForwardScript.Table}", out _));
         using (var crashed = new Nft())
             Assert.Null(new InterfaceForwarding(crashed).Enable());
         Assert.Equal(1, SystemSettings.Read(Forwarding));
 
-        new KernelForwarding(new SystemNews(), _ => { }, ownsTables: false).Dispose();
+        new KernelForwarding(new KernelDriftEvents(), _ => { }, ownsTables: false).Dispose();
 
         Assert.Equal(0, SystemSettings.Read(Forwarding));
         Assert.True(nft.TryRun("list tables", out var tables));
@@ -125,7 +125,7 @@ public sealed class KernelForwardingTests
     [SkippableFact]
     public Task Stop_keeps_forwarding_that_another_program_turned_on_later() => Run(nft =>
     {
-        using (var forwarding = new KernelForwarding(new SystemNews(), _ => { }))
+        using (var forwarding = new KernelForwarding(new KernelDriftEvents(), _ => { }))
         {
             forwarding.Open(Frontend("10.0.0.1:80"));
             Assert.Equal(0, SystemSettings.Read(IpForward));
@@ -141,15 +141,15 @@ public sealed class KernelForwardingTests
     public Task Stop_reverts_only_the_interfaces_that_the_node_enabled() => Run(_ =>
     {
         const string later = "net/ipv4/conf/eth2/forwarding";
-        var news = new SystemNews();
-        var losses = new ConcurrentQueue<SystemNews.Loss>();
-        news.Lost += losses.Enqueue;
+        var driftEvents = new KernelDriftEvents();
+        var losses = new ConcurrentQueue<KernelDriftEvents.Loss>();
+        driftEvents.Lost += losses.Enqueue;
         SystemSettings.Write(Forwarding, 1);
-        using (var forwarding = new KernelForwarding(news, _ => { }))
+        using (var forwarding = new KernelForwarding(driftEvents, _ => { }))
         {
             forwarding.Open(Frontend("10.0.0.1:80"));
-            OwnNetwork.Ip("link add eth2 type veth peer name eth3");
-            Assert.True(SpinWait.SpinUntil(() => SystemSettings.Read(later) == 1, Patience));
+            TestNetworkNamespace.Ip("link add eth2 type veth peer name eth3");
+            Assert.True(SpinWait.SpinUntil(() => SystemSettings.Read(later) == 1, TestTimeout));
         }
 
         Assert.Equal((1, 0), (SystemSettings.Read(Forwarding), SystemSettings.Read(later)));
@@ -174,7 +174,7 @@ public sealed class KernelForwardingTests
         Assert.Equal(global, SystemSettings.Read(Forwarding));
     });
 
-    private static Task Run(Action<NftLibrary> test) => OwnNetwork.Run(() =>
+    private static Task Run(Action<NftLibrary> test) => TestNetworkNamespace.Run(() =>
     {
         Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
         using var nft = new NftLibrary();

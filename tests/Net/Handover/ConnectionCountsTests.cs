@@ -10,19 +10,19 @@ public sealed class ConnectionCountsTests
 {
     private static readonly IPAddress Address = IPAddress.Parse("10.77.0.101");
 
-    private int _looks;
+    private int _scans;
 
     [Fact]
-    public void Questions_of_one_moment_share_a_look_and_later_ones_get_a_new_one()
+    public void Simultaneous_queries_share_a_scan_and_a_later_query_rescans()
     {
-        var counts = new ConnectionCounts(Look);
-        var asked = Stopwatch.GetTimestamp();
-        Assert.All(Enumerable.Range(0, 250), _ => Assert.Equal(1, Count(counts, asked)));
+        var counts = new ConnectionCounts(Scan);
+        var requestedAt = Stopwatch.GetTimestamp();
+        Assert.All(Enumerable.Range(0, 250), _ => Assert.Equal(1, Count(counts, requestedAt)));
         Assert.Equal(2, Count(counts, Stopwatch.GetTimestamp()));
     }
 
-    private static int Count(ConnectionCounts counts, long asked) => counts.To([new IpPrefix(Address, 32)], asked);
+    private static int Count(ConnectionCounts counts, long requestedAt) => counts.CountFor([new IpPrefix(Address, 32)], requestedAt);
 
-    // As many connections as there were looks.
-    private Dictionary<WireAddress, int> Look() => new() { [WireAddress.From(Address)] = ++_looks };
+    // Reports the number of scans so far as the connection count.
+    private Dictionary<WireAddress, int> Scan() => new() { [WireAddress.From(Address)] = ++_scans };
 }

@@ -18,11 +18,11 @@ public sealed class AgentStateTests
     [InlineData("0%\tdrain", false, 0, null, AdminState.Drain, "")]
     [InlineData("99999999999% maxconn:-1 maxconn: sideways %", false, 100, null, AdminState.Ready, "")]
     [InlineData("", false, 100, null, AdminState.Ready, "")]
-    public void Words_change_their_part(string line, bool isDown, int weight, int? most, AdminState admin, string reason) =>
-        Assert.Equal(new AgentState(isDown, weight, most, admin, reason), AgentState.Initial.After(line));
+    public void Each_token_changes_its_own_field(string line, bool isDown, int weight, int? maxConnections, AdminState admin, string reason) =>
+        Assert.Equal(new AgentState(isDown, weight, maxConnections, admin, reason), AgentState.Initial.After(line));
 
     [Fact]
-    public void Parts_stay_until_a_word_changes_them()
+    public void Fields_are_kept_until_a_token_changes_them()
     {
         var state = AgentState.Initial.After("down 50% maxconn:5").After("drain");
         Assert.Equal(new AgentState(true, 50, 5, AdminState.Drain, "down"), state);
@@ -35,32 +35,32 @@ public sealed class AgentStateTests
     [InlineData(1, "50%", 1)]
     [InlineData(100, "0%", 0)]
     [InlineData(200, "300%", 256)]
-    public void Weight_is_a_share_of_the_configured_one(int configured, string line, int weight) =>
+    public void Weight_is_a_percentage_of_the_configured_weight(int configured, string line, int weight) =>
         Assert.Equal(weight, AgentState.Initial.After(line).WeightOf(configured));
 
     [Theory]
     [InlineData("up 75%\n", ProbeCode.L7OK, "up 75%")]
     [InlineData("down", ProbeCode.L7OK, "down")]
     [InlineData("", ProbeCode.L7RSP, "closed without an answer")]
-    public async Task Agent_says_a_line(string says, ProbeCode code, string detail)
+    public async Task Agent_reply_line_becomes_the_result(string reply, ProbeCode code, string detail)
     {
-        using var server = ScriptedServer.Answering(System.Text.Encoding.ASCII.GetBytes(says));
+        using var server = ScriptedServer.Replying(System.Text.Encoding.ASCII.GetBytes(reply));
 
-        var result = await AskAsync(server.Port, "");
+        var result = await QueryAgentAsync(server.Port, "");
 
         Assert.Equal((code, detail), (result.Code, result.Detail));
     }
 
     [Fact]
-    public async Task Agent_is_told_what_the_configuration_says()
+    public async Task Configured_text_is_sent_to_the_agent()
     {
         using var server = ScriptedServer.Dialogue("", ("how are you", "up\n"));
 
-        Assert.Equal((ProbeCode.L7OK, "up"), await AskAsync(server.Port, "how are you\n") is var result ? (result.Code, result.Detail) : default);
+        Assert.Equal((ProbeCode.L7OK, "up"), await QueryAgentAsync(server.Port, "how are you\n") is var result ? (result.Code, result.Detail) : default);
     }
 
     [Fact]
-    public async Task Endless_line_of_an_agent_is_given_up()
+    public async Task Endless_agent_reply_is_L7RSP()
     {
         var filler = new byte[16 * 1024];
         using var server = new ScriptedServer(async stream =>
@@ -69,10 +69,10 @@ public sealed class AgentStateTests
                 await stream.WriteAsync(filler);
         });
 
-        Assert.Equal(ProbeCode.L7RSP, (await AskAsync(server.Port, "")).Code);
+        Assert.Equal(ProbeCode.L7RSP, (await QueryAgentAsync(server.Port, "")).Code);
     }
 
-    private static Task<ProbeResult> AskAsync(int port, string send)
+    private static Task<ProbeResult> QueryAgentAsync(int port, string send)
     {
         var limit = TimeSpan.FromSeconds(30);
         var check = new CheckSettings(new TcpProbeSettings(), limit, limit, limit, limit, 1, 1);

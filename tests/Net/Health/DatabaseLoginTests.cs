@@ -5,7 +5,9 @@ using static HaActors.Net.Tests.Health.ScriptedServer;
 
 namespace HaActors.Net.Tests.Health;
 
-/// <summary>Logins with a password at PostgreSQL and MySQL, as far as real servers do not show them (tests/Lab/Health/DatabaseTests).</summary>
+/// <summary>
+/// Tests PostgreSQL and MySQL password logins in cases that real servers do not cover (see tests/Lab/Health/DatabaseTests).
+/// </summary>
 public sealed class DatabaseLoginTests
 {
     // RFC 7677 section 3.
@@ -13,15 +15,15 @@ public sealed class DatabaseLoginTests
     private const string Challenge = "r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096";
 
     [Fact]
-    public void Scram_speaks_as_its_RFC_does()
+    public void Scram_matches_the_RFC_example()
     {
         var scram = new ScramSha256("user", "pencil", Nonce);
 
-        Assert.Equal($"n,,n=user,r={Nonce}", scram.First);
+        Assert.Equal($"n,,n=user,r={Nonce}", scram.ClientFirst);
         Assert.Equal(
-            "c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=", scram.Final(Challenge));
-        Assert.True(scram.IsProof("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
-        Assert.False(scram.IsProof("v=7rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
+            "c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=", scram.ClientFinal(Challenge));
+        Assert.True(scram.VerifyServerFinal("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
+        Assert.False(scram.VerifyServerFinal("v=7rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
     }
 
     [Theory]
@@ -32,8 +34,8 @@ public sealed class DatabaseLoginTests
     [InlineData("r=rOprNGfwEbeRWgbNEkqOx,s=,i=4096")]
     [InlineData("r=rOprNGfwEbeRWgbNEkqOx,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=0")]
     [InlineData("r=rOprNGfwEbeRWgbNEkqOx,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=2000000000")]
-    public void Scram_takes_no_challenge_that_is_not_one_or_makes_it_work_for_long(string challenge) =>
-        Assert.Equal(ProbeCode.L7RSP, Assert.Throws<ProbeFailure>(() => new ScramSha256("user", "pencil", Nonce).Final(challenge)).Code);
+    public void Scram_rejects_malformed_or_too_expensive_challenges(string challenge) =>
+        Assert.Equal(ProbeCode.L7RSP, Assert.Throws<ProbeFailure>(() => new ScramSha256("user", "pencil", Nonce).ClientFinal(challenge)).Code);
 
     [Theory]
     [InlineData("R\0\0\0\u0008\0\0\0\0", ProbeCode.L7OK, "logged in")]
@@ -44,8 +46,8 @@ public sealed class DatabaseLoginTests
     [InlineData("R\0\0\0\u0008\0\0\0\u0009", ProbeCode.L7STS, "asks for a login of kind 9, which is not spoken here")]
     [InlineData("R\0\0\0\u0013\0\0\0\nSCRAM-X\0\0\0\0", ProbeCode.L7STS, "asks for a login of kind 10, which is not spoken here")]
     [InlineData("E\0\0\0\u0016SFATAL\0C28000\0Mno\0\0", ProbeCode.L7STS, "no")]
-    public async Task Postgresql_logins_are_judged(string answers, ProbeCode code, string detail) =>
-        await Judges(new PostgresqlProbeSettings("u", null) { Password = "p" }, answers, code, detail);
+    public async Task Postgresql_login_reply_determines_the_result(string replies, ProbeCode code, string detail) =>
+        await AssertResultAsync(new PostgresqlProbeSettings("u", null) { Password = "p" }, replies, code, detail);
 
     [Theory]
     [InlineData(Greeting + "\u0007\0\0\u0002\0\0\0\u0002\0\0\0", ProbeCode.L7OK, "8.0")]
@@ -58,8 +60,8 @@ public sealed class DatabaseLoginTests
     [InlineData(Greeting + Sha2 + "\u0006\0\0\u0004\u00ff\u0015\u0004bus", ProbeCode.L7STS, "bus")]
     [InlineData(Greeting + Sha2 + "\u0002\0\0\u0004\u0001\u0004", ProbeCode.L7STS, "asks for the password in the clear; that takes TLS")]
     [InlineData("\u0005\0\0\0\n8.0\0", ProbeCode.L7RSP, "not a greeting of MySQL 5 or later")]
-    public async Task Mysql_logins_are_judged(string answers, ProbeCode code, string detail) =>
-        await Judges(new MysqlProbeSettings("u") { Password = "p" }, answers, code, detail);
+    public async Task Mysql_login_reply_determines_the_result(string replies, ProbeCode code, string detail) =>
+        await AssertResultAsync(new MysqlProbeSettings("u") { Password = "p" }, replies, code, detail);
 
     // Protocol 10, version 8.0, thread 1, salt in two parts.
     internal const string Greeting = "\u0031\0\0\0\n8.0\0\u0001\0\0\0saltsalt\0\0\0\0\0\0\0\0\u0015\0\0\0\0\0\0\0\0\0\0saltsaltsalt\0";
@@ -73,39 +75,39 @@ public sealed class DatabaseLoginTests
     [Theory]
     [InlineData("secret", "f490e76f66d9d86665ce54d98c78d0acfe2fb0b08b423da807144873d30b312c")]
     [InlineData("secret2", "abc3934a012cf342e876071c8ee202de51785b430258a7a0138bc79c4d800bc6")]
-    public void Sha2_proof_is_that_of_other_clients(string password, string proof) => Assert.Equal(
+    public void Sha2_proof_matches_other_clients(string password, string proof) => Assert.Equal(
         proof,
-        Convert.ToHexStringLower(MysqlLogin.CoverSha2(
+        Convert.ToHexStringLower(MysqlLogin.ScrambleSha2(
             Encoding.ASCII.GetBytes(password), [10, 47, 74, 111, 75, 73, 34, 48, 88, 76, 114, 74, 37, 13, 3, 80, 82, 2, 23, 21])));
 
     [Fact]
-    public async Task Mysql_is_told_the_password_itself_under_TLS_only()
+    public async Task Mysql_cleartext_password_is_sent_over_TLS()
     {
         using var certificate = new TestCertificate(TimeSpan.FromDays(90));
-        var told = "";
+        var receivedPassword = "";
         using var server = new ScriptedServer(async stream =>
         {
             // As the greeting above, with CLIENT_SSL among the capabilities.
-            await SayAsync(stream, 0, "\n8.0\0\u0001\0\0\0saltsalt\0\0\u0008\0\0\0\0\0\u0015\0\0\0\0\0\0\0\0\0\0saltsaltsalt\0");
-            Assert.Equal(32, (await HearAsync(stream)).Length);
+            await WritePacketAsync(stream, 0, "\n8.0\0\u0001\0\0\0saltsalt\0\0\u0008\0\0\0\0\0\u0015\0\0\0\0\0\0\0\0\0\0saltsaltsalt\0");
+            Assert.Equal(32, (await ReadPacketAsync(stream)).Length);
             await using var tls = await certificate.ServeAsync(stream);
-            await HearAsync(tls);
-            await SayAsync(tls, 3, "\u00fecaching_sha2_password\0otherotherotherother\0");
-            await HearAsync(tls);
-            await SayAsync(tls, 5, "\u0001\u0004");
-            told = await HearAsync(tls);
-            await SayAsync(tls, 7, "\0\0\0\u0002\0\0\0");
+            await ReadPacketAsync(tls);
+            await WritePacketAsync(tls, 3, "\u00fecaching_sha2_password\0otherotherotherother\0");
+            await ReadPacketAsync(tls);
+            await WritePacketAsync(tls, 5, "\u0001\u0004");
+            receivedPassword = await ReadPacketAsync(tls);
+            await WritePacketAsync(tls, 7, "\0\0\0\u0002\0\0\0");
             await ScriptedServer.UntilClosedAsync(tls);
         });
 
         var result = await server.ProbeAsync(new MysqlProbeSettings("u", new TlsSettings(null, false, null, default)) { Password = "p" });
 
-        Assert.Equal((ProbeCode.L7OK, "8.0", "p\0"), (result.Code, result.Detail, told));
+        Assert.Equal((ProbeCode.L7OK, "8.0", "p\0"), (result.Code, result.Detail, receivedPassword));
 
-        static async Task SayAsync(Stream stream, byte number, string content) =>
+        static async Task WritePacketAsync(Stream stream, byte number, string content) =>
             await stream.WriteAsync(Encoding.Latin1.GetBytes($"{(char)content.Length}\0\0{(char)number}{content}"));
 
-        static async Task<string> HearAsync(Stream stream)
+        static async Task<string> ReadPacketAsync(Stream stream)
         {
             var head = new byte[4];
             await stream.ReadExactlyAsync(head);
@@ -116,12 +118,12 @@ public sealed class DatabaseLoginTests
     }
 
     [Fact]
-    public async Task Mysql_without_TLS_fails_a_check_that_wants_it() =>
-        await Judges(new MysqlProbeSettings("u", new TlsSettings(null, false, null, default)), Greeting, ProbeCode.L7STS, "the server offers no TLS");
+    public async Task Mysql_without_TLS_fails_a_check_that_requires_TLS() =>
+        await AssertResultAsync(new MysqlProbeSettings("u", new TlsSettings(null, false, null, default)), Greeting, ProbeCode.L7STS, "the server offers no TLS");
 
-    private static async Task Judges(ProbeSettings settings, string answers, ProbeCode code, string detail)
+    private static async Task AssertResultAsync(ProbeSettings settings, string replies, ProbeCode code, string detail)
     {
-        using var server = Answering(Encoding.Latin1.GetBytes(answers));
+        using var server = Replying(Encoding.Latin1.GetBytes(replies));
 
         var result = await server.ProbeAsync(settings);
 

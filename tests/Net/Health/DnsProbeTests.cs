@@ -9,21 +9,21 @@ namespace HaActors.Net.Tests.Health;
 
 public sealed class DnsProbeTests : IDisposable
 {
-    private static readonly DnsProbeSettings AskA = new("www.example.org", DnsType.A, [DnsRcode.NoError], "192.0.2.1", false);
+    private static readonly DnsProbeSettings QueryA = new("www.example.org", DnsType.A, [DnsRcode.NoError], "192.0.2.1", false);
 
     private readonly Socket _server = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
 
-    // One that is free for TCP as well.
+    // The port is also free for TCP.
     public DnsProbeTests() => _server.Bind(TestPorts.NextEndpoint());
 
     private int Port => ((IPEndPoint)_server.LocalEndPoint!).Port;
 
     [Fact]
-    public void Query_is_as_RFC_1035_has_it() => Assert.Equal(
+    public void Query_encoding_follows_RFC_1035() => Assert.Equal(
         "CAFE01000001000000000000" + "03777777076578616D706C65036F7267" + "00" + "001C0001",
         Convert.ToHexString(DnsMessage.Query(0xcafe, "www.example.org", DnsType.AAAA)));
 
-    // Data of one record whose name points to the question's; what a check reads of it.
+    // Each case has the data of one record, whose name points to the question, and the text that the check decodes from it.
     [Theory]
     [InlineData(DnsType.A, "c0000201", "192.0.2.1")]
     [InlineData(DnsType.AAAA, "20010db8000000000000000000000001", "2001:db8::1")]
@@ -31,7 +31,7 @@ public sealed class DnsProbeTests : IDisposable
     [InlineData(DnsType.MX, "000a026d78c010", "mx.example.org")]
     [InlineData(DnsType.SRV, "000000010050 0161c010", "a.example.org")]
     [InlineData(DnsType.TXT, "0261620163", "abc")]
-    public void Data_is_read(DnsType type, string data, string text)
+    public void Record_data_is_decoded(DnsType type, string data, string text)
     {
         var query = DnsMessage.Query(7, "www.example.org", type);
 
@@ -54,7 +54,7 @@ public sealed class DnsProbeTests : IDisposable
     }
 
     [Fact]
-    public void Message_that_answers_another_query_is_none()
+    public void Reply_to_another_query_is_ignored()
     {
         var query = DnsMessage.Query(7, "www.example.org", DnsType.A);
         var reply = Reply(query, 1, "c0000201");
@@ -71,7 +71,7 @@ public sealed class DnsProbeTests : IDisposable
     }
 
     [Fact]
-    public void Damage_never_throws_anything_else()
+    public void Corrupt_reply_throws_only_ProbeFailure()
     {
         var query = DnsMessage.Query(7, "www.example.org", DnsType.MX);
         var reply = Reply(query, (ushort)DnsType.MX, "000a026d78c010");
@@ -87,7 +87,7 @@ public sealed class DnsProbeTests : IDisposable
             }
             catch (ProbeFailure)
             {
-                // A result.
+                // An expected outcome.
             }
         }
     }
@@ -97,12 +97,12 @@ public sealed class DnsProbeTests : IDisposable
     [InlineData(0x8180, "c0000202", ProbeCode.L7RSP, "no A 192.0.2.1 in the answer")]
     [InlineData(0x8183, "c0000201", ProbeCode.L7STS, "NXDOMAIN")]
     [InlineData(0x8182, "c0000201", ProbeCode.L7STS, "SERVFAIL")]
-    public async Task Answer_over_UDP_is_judged(int flags, string data, ProbeCode code, string detail)
+    public async Task UDP_reply_determines_the_result(int flags, string data, ProbeCode code, string detail)
     {
-        var run = ScriptedServer.RunAsync(AskA, Port);
-        await AnswerAsync(query =>
+        var run = ScriptedServer.RunAsync(QueryA, Port);
+        await ReplyAsync(query =>
         [
-            // A guess at the answer with a wrong id comes first and is passed over.
+            // A spoofed reply with the wrong ID arrives first and is ignored.
             [(byte)~query[0], .. Reply(query, 1, "c0000201")[1..]],
             Reply(query, 1, data, (ushort)flags),
         ]);
@@ -112,10 +112,10 @@ public sealed class DnsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Garbage_over_UDP_is_given_up()
+    public async Task Flood_of_invalid_UDP_replies_is_L7RSP()
     {
-        var run = ScriptedServer.RunAsync(AskA, Port);
-        await AnswerAsync(_ => Enumerable.Repeat(Encoding.ASCII.GetBytes("garbage\u00ff"), 100));
+        var run = ScriptedServer.RunAsync(QueryA, Port);
+        await ReplyAsync(_ => Enumerable.Repeat(Encoding.ASCII.GetBytes("garbage\u00ff"), 100));
 
         Assert.Equal((ProbeCode.L7RSP, "many messages, and none that answers the query"), ((await run).Code, (await run).Detail));
     }
@@ -123,20 +123,20 @@ public sealed class DnsProbeTests : IDisposable
     [Fact]
     public async Task Silence_over_UDP_is_L7TOUT_and_a_closed_port_L4CON()
     {
-        Assert.Equal(ProbeCode.L7TOUT, (await ScriptedServer.RunAsync(AskA, Port, timeoutMilliseconds: 500)).Code);
+        Assert.Equal(ProbeCode.L7TOUT, (await ScriptedServer.RunAsync(QueryA, Port, timeoutMilliseconds: 500)).Code);
         var port = Port;
         _server.Dispose();
 
-        Assert.Equal(ProbeCode.L4CON, (await ScriptedServer.RunAsync(AskA, port)).Code);
+        Assert.Equal(ProbeCode.L4CON, (await ScriptedServer.RunAsync(QueryA, port)).Code);
     }
 
     [Fact]
-    public async Task Answer_that_is_cut_off_is_asked_for_over_TCP()
+    public async Task Truncated_reply_is_retried_over_TCP()
     {
         using var tcp = new TcpListener(IPAddress.Loopback, Port);
         tcp.Start();
-        var run = ScriptedServer.RunAsync(AskA, Port);
-        await AnswerAsync(query => [Reply(query, 1, "c0000201", 0x8380)]);
+        var run = ScriptedServer.RunAsync(QueryA, Port);
+        await ReplyAsync(query => [Reply(query, 1, "c0000201", 0x8380)]);
         using var client = await tcp.AcceptSocketAsync();
         var asked = new byte[512];
         var length = await client.ReceiveAsync(asked);
@@ -148,7 +148,7 @@ public sealed class DnsProbeTests : IDisposable
 
     public void Dispose() => _server.Dispose();
 
-    private async Task AnswerAsync(Func<byte[], IEnumerable<byte[]>> replies)
+    private async Task ReplyAsync(Func<byte[], IEnumerable<byte[]>> replies)
     {
         var query = new byte[512];
         var asked = await _server.ReceiveFromAsync(query, new IPEndPoint(IPAddress.Any, 0));
@@ -156,7 +156,7 @@ public sealed class DnsProbeTests : IDisposable
             await _server.SendToAsync(reply, asked.RemoteEndPoint);
     }
 
-    /// <summary>The query with one record behind it, whose name is a pointer to the question.</summary>
+    /// <summary>Builds a reply: the query followed by one record, whose name is a pointer to the question.</summary>
     private static byte[] Reply(byte[] query, ushort type, string data, ushort flags = 0x8180)
     {
         var content = Convert.FromHexString(data);

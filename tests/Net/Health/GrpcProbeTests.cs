@@ -15,18 +15,18 @@ public sealed class GrpcProbeTests
     private static readonly byte[] End = Frame(Headers, EndHeaders | EndStream, 1, Fields("grpc-status: 0"));
     private static readonly byte[] Serving = Frame(Data, None, 1, 0, 0, 0, 0, 2, 8, 1);
 
-    /// <summary>What a server says behind its settings.</summary>
-    private static readonly Dictionary<string, (byte[] Frames, ProbeCode Code, string Detail)> Answers = new()
+    /// <summary>The frames that the server sends after its SETTINGS frame.</summary>
+    private static readonly Dictionary<string, (byte[] Frames, ProbeCode Code, string Detail)> Responses = new()
     {
         ["serving"] = ([.. Ok, .. Serving, .. End], ProbeCode.L7OK, "SERVING"),
         ["not serving"] = ([.. Ok, .. Frame(Data, None, 1, 0, 0, 0, 0, 2, 8, 2), .. End], ProbeCode.L7STS, "NOT_SERVING"),
         ["unknown"] = ([.. Ok, .. Frame(Data, None, 1, 0, 0, 0, 0, 0), .. End], ProbeCode.L7STS, "UNKNOWN"),
         ["a later health"] = ([.. Ok, .. Frame(Data, None, 1, 0, 0, 0, 0, 2, 8, 9), .. End], ProbeCode.L7STS, "health 9"),
-        ["no such service"] = (Alone(":status: 200", "grpc-status: 5", "grpc-message: no%20a"), ProbeCode.L7STS, "NOT_FOUND: no a"),
-        ["no health service"] = (Alone(":status: 200", "grpc-status: 12"), ProbeCode.L7STS, "UNIMPLEMENTED"),
-        ["a later code"] = (Alone(":status: 200", "grpc-status: 17"), ProbeCode.L7STS, "grpc-status 17"),
-        ["web server"] = (Alone(":status: 404"), ProbeCode.L7STS, "status 404 of HTTP/2"),
-        ["web server that answers all"] = (Alone(":status: 200"), ProbeCode.L7RSP, "not an answer of gRPC: it has no grpc-status"),
+        ["no such service"] = (HeadersOnly(":status: 200", "grpc-status: 5", "grpc-message: no%20a"), ProbeCode.L7STS, "NOT_FOUND: no a"),
+        ["no health service"] = (HeadersOnly(":status: 200", "grpc-status: 12"), ProbeCode.L7STS, "UNIMPLEMENTED"),
+        ["a later code"] = (HeadersOnly(":status: 200", "grpc-status: 17"), ProbeCode.L7STS, "grpc-status 17"),
+        ["web server"] = (HeadersOnly(":status: 404"), ProbeCode.L7STS, "status 404 of HTTP/2"),
+        ["web server that answers all"] = (HeadersOnly(":status: 200"), ProbeCode.L7RSP, "not an answer of gRPC: it has no grpc-status"),
         ["no message"] = ([.. Ok, .. End], ProbeCode.L7RSP, "not an answer of grpc.health.v1.Health"),
         ["refused stream"] = (Frame(ResetStream, None, 1, 0, 0, 0, 7), ProbeCode.L7RSP, "the request was ended: RefusedStream"),
         ["end before the answer"] = (Frame(GoAway, None, 0, 0, 0, 0, 0, 0, 0, 0, 11), ProbeCode.L7RSP, "the connection was ended: EnhanceYourCalm"),
@@ -45,14 +45,14 @@ public sealed class GrpcProbeTests
         ["broken frame"] = (Frame(Ping, None, 0, 1), ProbeCode.L7RSP, "not HTTP/2: ?????????"),
     };
 
-    public static TheoryData<string> Kinds => [.. Answers.Keys];
+    public static TheoryData<string> Kinds => [.. Responses.Keys];
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Answer_is_judged(string kind)
+    public async Task Response_determines_the_result(string kind)
     {
-        var (frames, code, detail) = Answers[kind];
-        using var server = ScriptedServer.Answering([.. Hello, .. frames]);
+        var (frames, code, detail) = Responses[kind];
+        using var server = ScriptedServer.Replying([.. Hello, .. frames]);
 
         var result = await server.ProbeAsync(new GrpcProbeSettings("", null));
 
@@ -60,9 +60,9 @@ public sealed class GrpcProbeTests
     }
 
     [Fact]
-    public async Task Server_of_another_protocol_is_named()
+    public async Task Non_HTTP2_reply_is_quoted_in_the_result()
     {
-        using var server = ScriptedServer.Saying("HTTP/1.1 400 Bad Request\r\n\r\n");
+        using var server = ScriptedServer.Sending("HTTP/1.1 400 Bad Request\r\n\r\n");
 
         var result = await server.ProbeAsync(new GrpcProbeSettings("", null));
 
@@ -94,8 +94,8 @@ public sealed class GrpcProbeTests
         return frame;
     }
 
-    /// <summary>An answer that is nothing but fields.</summary>
-    private static byte[] Alone(params string[] fields) => Frame(Headers, EndHeaders | EndStream, 1, Fields(fields));
+    /// <summary>Builds a response that consists only of header fields.</summary>
+    private static byte[] HeadersOnly(params string[] fields) => Frame(Headers, EndHeaders | EndStream, 1, Fields(fields));
 
     private static byte[] Fields(params string[] fields)
     {

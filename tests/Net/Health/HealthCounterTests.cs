@@ -31,9 +31,9 @@ public sealed class HealthCounterTests
     [InlineData(Draining, 0, true, Up, 0)]
     [InlineData(Draining, 0, false, Draining, 1)]
     [InlineData(Draining, 2, false, Down, 0)]
-    public void After_follows_the_table(HealthState state, int inARow, bool success, HealthState next, int nextInARow)
+    public void State_transitions_follow_the_table(HealthState state, int consecutive, bool success, HealthState next, int nextConsecutive)
     {
-        Assert.Equal(new HealthCounter(next, nextInARow), new HealthCounter(state, inARow).After(success, Check));
+        Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).After(success, Check));
     }
 
     [Theory]
@@ -41,9 +41,9 @@ public sealed class HealthCounterTests
     [InlineData(Starting, 2, Down, 0)]
     [InlineData(Up, 0, GoingDown, 1)]
     [InlineData(GoingUp, 1, Down, 0)]
-    public void Silence_alone_does_not_decide_over_a_server_at_first(HealthState state, int inARow, HealthState next, int nextInARow)
+    public void Single_timeout_does_not_mark_a_starting_server_down(HealthState state, int consecutive, HealthState next, int nextConsecutive)
     {
-        Assert.Equal(new HealthCounter(next, nextInARow), new HealthCounter(state, inARow).AfterSilence(Check));
+        Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).AfterTimeout(Check));
     }
 
     [Theory]
@@ -51,9 +51,9 @@ public sealed class HealthCounterTests
     [InlineData(Up, 0, Draining, 0)]
     [InlineData(GoingDown, 2, Draining, 0)]
     [InlineData(Draining, 2, Draining, 0)]
-    public void Success_that_wants_no_new_sessions_drains(HealthState state, int inARow, HealthState next, int nextInARow)
+    public void Success_with_a_drain_request_sets_draining(HealthState state, int consecutive, HealthState next, int nextConsecutive)
     {
-        Assert.Equal(new HealthCounter(next, nextInARow), new HealthCounter(state, inARow).After(true, Check, drains: true));
+        Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).After(true, Check, drains: true));
     }
 
     [Theory]
@@ -63,32 +63,32 @@ public sealed class HealthCounterTests
     [InlineData(Draining, ProbeCode.L7OKC)]
     [InlineData(Down, ProbeCode.L7STS)]
     [InlineData(GoingUp, ProbeCode.L7STS)]
-    public void Wish_for_no_new_sessions_is_a_failure_of_a_server_that_was_down(HealthState state, ProbeCode code)
+    public void Drain_request_counts_as_failure_for_a_down_server(HealthState state, ProbeCode code)
     {
         var counter = new HealthCounter(state, 0);
 
-        Assert.Equal(code, counter.Judge(new ProbeResult(ProbeCode.L7OKC, "", default)).Code);
-        Assert.Equal(ProbeCode.L7OK, counter.Judge(new ProbeResult(ProbeCode.L7OK, "", default)).Code);
+        Assert.Equal(code, counter.Interpret(new ProbeResult(ProbeCode.L7OKC, "", default)).Code);
+        Assert.Equal(ProbeCode.L7OK, counter.Interpret(new ProbeResult(ProbeCode.L7OK, "", default)).Code);
     }
 
     [Theory]
     [InlineData(CheckStatus.AlwaysFail, Down)]
     [InlineData(CheckStatus.AlwaysSuccess, Up)]
-    public void State_that_is_set_is_there_at_once_and_stays(CheckStatus status, HealthState state)
+    public void Forced_state_applies_immediately_and_persists(CheckStatus status, HealthState state)
     {
         foreach (var before in Enum.GetValues<HealthState>())
         {
             var counter = new HealthCounter(before, 1);
             Assert.Equal(new HealthCounter(state, 0), counter.After(true, Check with { Status = status }));
             Assert.Equal(new HealthCounter(state, 0), counter.After(false, Check with { Status = status }));
-            Assert.Equal(counter, counter.Suspected(SuspicionEffect.MarkDown, Check with { Status = status }));
+            Assert.Equal(counter, counter.AfterTrafficError(TrafficErrorAction.MarkDown, Check with { Status = status }));
         }
     }
 
     [Theory]
     [InlineData(Up, false, Down)]
     [InlineData(Down, true, Up)]
-    public void After_with_limits_of_one_changes_at_once(HealthState state, bool success, HealthState next)
+    public void State_changes_after_one_probe_when_rise_and_fall_are_1(HealthState state, bool success, HealthState next)
     {
         var atOnce = Check with { Rise = 1, Fall = 1 };
 
@@ -102,7 +102,7 @@ public sealed class HealthCounterTests
     [InlineData(Down, false, 5)]
     [InlineData(GoingUp, false, 1)]
     [InlineData(Draining, true, 2)]
-    public void State_decides_use_and_interval(HealthState state, bool usable, int intervalSeconds)
+    public void State_determines_usability_and_interval(HealthState state, bool usable, int intervalSeconds)
     {
         var counter = new HealthCounter(state, 0);
 
@@ -111,21 +111,21 @@ public sealed class HealthCounterTests
     }
 
     [Theory]
-    [InlineData(Up, 0, SuspicionEffect.FastInter, Up, 0)]
-    [InlineData(Up, 0, SuspicionEffect.FailCheck, GoingDown, 1)]
-    [InlineData(GoingDown, 2, SuspicionEffect.FailCheck, Down, 0)]
-    [InlineData(Up, 0, SuspicionEffect.SuddenDeath, GoingDown, 2)]
-    [InlineData(Up, 0, SuspicionEffect.MarkDown, Down, 0)]
-    [InlineData(Starting, 0, SuspicionEffect.MarkDown, Starting, 0)]
-    [InlineData(Down, 0, SuspicionEffect.MarkDown, Down, 0)]
-    [InlineData(GoingUp, 1, SuspicionEffect.FailCheck, GoingUp, 1)]
-    [InlineData(Draining, 0, SuspicionEffect.MarkDown, Draining, 0)]
-    public void Suspicion_follows_on_error(HealthState state, int inARow, SuspicionEffect effect, HealthState next, int nextInARow)
+    [InlineData(Up, 0, TrafficErrorAction.FastInter, Up, 0)]
+    [InlineData(Up, 0, TrafficErrorAction.FailCheck, GoingDown, 1)]
+    [InlineData(GoingDown, 2, TrafficErrorAction.FailCheck, Down, 0)]
+    [InlineData(Up, 0, TrafficErrorAction.SuddenDeath, GoingDown, 2)]
+    [InlineData(Up, 0, TrafficErrorAction.MarkDown, Down, 0)]
+    [InlineData(Starting, 0, TrafficErrorAction.MarkDown, Starting, 0)]
+    [InlineData(Down, 0, TrafficErrorAction.MarkDown, Down, 0)]
+    [InlineData(GoingUp, 1, TrafficErrorAction.FailCheck, GoingUp, 1)]
+    [InlineData(Draining, 0, TrafficErrorAction.MarkDown, Draining, 0)]
+    public void Traffic_errors_apply_the_on_error_action(HealthState state, int consecutive, TrafficErrorAction effect, HealthState next, int nextConsecutive)
     {
-        Assert.Equal(new HealthCounter(next, nextInARow), new HealthCounter(state, inARow).Suspected(effect, Check));
+        Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).AfterTrafficError(effect, Check));
     }
 
     [Fact]
     public void Sudden_death_with_a_fall_of_one_is_down() => Assert.Equal(
-        new HealthCounter(Down, 0), new HealthCounter(Up, 0).Suspected(SuspicionEffect.SuddenDeath, Check with { Fall = 1 }));
+        new HealthCounter(Down, 0), new HealthCounter(Up, 0).AfterTrafficError(TrafficErrorAction.SuddenDeath, Check with { Fall = 1 }));
 }

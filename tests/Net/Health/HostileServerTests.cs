@@ -7,7 +7,7 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Tests.Health;
 
-/// <summary>Whatever a server sends costs a probe at most its timeout and 64 kB, and is a result.</summary>
+/// <summary>Whatever a server sends, a probe returns a result, within its timeout and after reading at most 64 kB.</summary>
 public sealed class HostileServerTests
 {
     private static readonly HttpProbeSettings Get = new("GET", "/", null, [new(200, 399)]);
@@ -58,12 +58,13 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Endless_line_is_given_up_after_64_kB(string kind)
+    public async Task Endless_line_fails_after_64_kB(string kind)
     {
         long sent = 0;
         using var server = new ScriptedServer(async stream =>
         {
-            // The start that the protocol asks for, then megabytes without an end. What waits to be sent is not taken yet.
+            // Send the prefix that the protocol expects, then an endless stream. The send buffer is small because its bytes have not been
+            // read yet.
             ((NetworkStream)stream).Socket.SendBufferSize = 16 * 1024;
             await stream.WriteAsync(Start(kind));
             var filler = Filler(kind);
@@ -77,7 +78,7 @@ public sealed class HostileServerTests
         var result = await ProbeAsync(server, kind);
 
         Assert.Equal(ProbeCode.L7RSP, result.Code);
-        // The 64 kB that were read, as much in the probe's receive buffer, which the kernel doubles, and what the sender has of its own.
+        // Allows for the 64 kB that were read, the probe's 64 kB receive buffer (which the kernel doubles), and the sender's own buffer.
         Assert.InRange(sent, 0, 512 * 1024);
     }
 
@@ -85,7 +86,7 @@ public sealed class HostileServerTests
     [MemberData(nameof(Kinds))]
     public async Task Early_close_is_L7RSP(string kind)
     {
-        using var server = ScriptedServer.Saying("");
+        using var server = ScriptedServer.Sending("");
 
         Assert.Equal(ProbeCode.L7RSP, (await ProbeAsync(server, kind)).Code);
     }
@@ -93,13 +94,13 @@ public sealed class HostileServerTests
     [Fact]
     public async Task Silence_is_L7TOUT()
     {
-        using var server = ScriptedServer.SayingAndStaying("");
+        using var server = ScriptedServer.SendingAndStayingOpen("");
         await EachAsync(AllKinds, async kind =>
             Assert.Equal(ProbeCode.L7TOUT, (await ProbeAsync(server, kind, timeoutMilliseconds: 1000)).Code));
     }
 
     [Fact]
-    public async Task Answer_in_single_bytes_is_L7TOUT()
+    public async Task Trickled_response_is_L7TOUT()
     {
         await EachAsync(AllKinds, async kind =>
         {
@@ -122,33 +123,33 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Random_bytes_are_a_result(string kind)
+    public async Task Random_bytes_give_a_printable_result(string kind)
     {
         var random = new Random(6);
         for (var i = 0; i < 20; i++)
         {
             var bytes = new byte[random.Next(400)];
             random.NextBytes(bytes);
-            using var server = ScriptedServer.Saying(Encoding.Latin1.GetString([.. Start(kind), .. bytes, .. "\r\n"u8]));
+            using var server = ScriptedServer.Sending(Encoding.Latin1.GetString([.. Start(kind), .. bytes, .. "\r\n"u8]));
 
             var result = await ProbeAsync(server, kind);
 
-            // What an agent says is judged by who asked.
+            // The caller, not the probe, evaluates an agent's reply.
             Assert.Equal(kind == "agent" && result.Ok, result.Ok);
-            Assert.All(result.Detail, letter => Assert.InRange(letter, ' ', '~'));
+            Assert.All(result.Detail, character => Assert.InRange(character, ' ', '~'));
         }
     }
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Invalid_UTF_8_is_a_result_in_printable_letters(string kind)
+    public async Task Invalid_UTF_8_gives_a_printable_result(string kind)
     {
-        using var server = ScriptedServer.Answering([.. Start(kind), 0xff, 0xfe, 0xc3, 0x28, 0xed, 0xa0, 0x80, 0x1b, (byte)'[', 0x0d, 0x0a, 0x0d, 0x0a]);
+        using var server = ScriptedServer.Replying([.. Start(kind), 0xff, 0xfe, 0xc3, 0x28, 0xed, 0xa0, 0x80, 0x1b, (byte)'[', 0x0d, 0x0a, 0x0d, 0x0a]);
 
         var result = await ProbeAsync(server, kind);
 
         Assert.NotEqual(ProbeCode.Unknown, result.Code);
-        Assert.All(result.Detail, letter => Assert.InRange(letter, ' ', '~'));
+        Assert.All(result.Detail, character => Assert.InRange(character, ' ', '~'));
     }
 
     [Theory]
@@ -157,7 +158,7 @@ public sealed class HostileServerTests
     {
         foreach (var garbage in new[] { "", "220 hello\r\n", "\u0016\u0003\u0003\u00ff\u00ffgarbage", "\u0015\u0003\u0003\0\u0002\u0002\u0028" })
         {
-            using var server = ScriptedServer.Saying(garbage);
+            using var server = ScriptedServer.Sending(garbage);
 
             Assert.Equal(ProbeCode.L6RSP, (await server.ProbeAsync(TlsProbes[kind])).Code);
         }
@@ -165,7 +166,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(TlsKinds))]
-    public async Task Endless_handshake_is_given_up(string kind)
+    public async Task Endless_handshake_is_L6RSP(string kind)
     {
         // Handshake records of 16 kB, of which the first announces a certificate message that never ends.
         byte[] record = [0x16, 0x03, 0x03, 0x40, 0x00, 0x0b, 0xff, 0xff, 0xff, .. new byte[0x4000 - 4]];
@@ -180,7 +181,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(TlsKinds))]
-    public async Task Endless_line_within_TLS_is_given_up_after_64_kB(string kind)
+    public async Task Endless_line_over_TLS_fails_after_64_kB(string kind)
     {
         using var certificate = new TestCertificate(TimeSpan.FromDays(90));
         using var server = new ScriptedServer(async stream =>
@@ -193,7 +194,7 @@ public sealed class HostileServerTests
 
         var result = await server.ProbeAsync(TlsProbes[kind]);
 
-        // A check of TLS alone is content with the handshake.
+        // A plain TLS check needs only the handshake.
         Assert.Equal(kind == "tls" ? ProbeCode.L6OK : ProbeCode.L7RSP, result.Code);
         if (kind != "tls")
             Assert.EndsWith("no end of the answer within 64 kB", result.Detail);
@@ -202,12 +203,12 @@ public sealed class HostileServerTests
     [Fact]
     public async Task Silence_in_the_handshake_is_L6TOUT()
     {
-        using var server = ScriptedServer.SayingAndStaying("");
+        using var server = ScriptedServer.SendingAndStayingOpen("");
         await EachAsync(TlsProbes.Keys, async kind =>
             Assert.Equal(ProbeCode.L6TOUT, (await server.ProbeAsync(TlsProbes[kind], timeoutMilliseconds: 1000)).Code));
     }
 
-    /// <summary>All kinds at once, as each of these tests waits for a timeout.</summary>
+    /// <summary>Runs all kinds concurrently, because each of these tests waits for a timeout.</summary>
     private static async Task EachAsync(IEnumerable<string> kinds, Func<string, Task> test)
     {
         string[] failures = [.. (await Task.WhenAll(kinds.Select(FailureAsync))).Where(failure => failure.Length > 0)];
@@ -228,21 +229,21 @@ public sealed class HostileServerTests
     }
 
     private static Task<ProbeResult> ProbeAsync(ScriptedServer server, string kind, int timeoutMilliseconds = 30_000) =>
-        kind == "agent" ? server.AskAgentAsync(timeoutMilliseconds) : server.ProbeAsync(Probes[kind], timeoutMilliseconds);
+        kind == "agent" ? server.QueryAgentAsync(timeoutMilliseconds) : server.ProbeAsync(Probes[kind], timeoutMilliseconds);
 
     private static MailProbeSettings Mail(MailProtocol protocol) => new(protocol, "lb", TlsUse.None, null, null);
 
-    /// <summary>The head of a frame that takes 16 kB.</summary>
+    /// <summary>The header of a 16 kB frame.</summary>
     private static byte[] LongFrame => GrpcProbeTests.Frame(FrameType.Data, FrameFlags.None, 1, new byte[16 * 1024])[..FrameHeader.Size];
 
-    /// <summary>16 kB that go on with what <see cref="Start"/> began.</summary>
+    /// <summary>16 kB that continue the message begun by <see cref="Start"/>.</summary>
     private static byte[] Filler(string kind)
     {
         var bytes = Encoding.ASCII.GetBytes(new string('x', 16 * 1024));
         return kind == "grpc" ? [.. bytes, .. LongFrame] : bytes;
     }
 
-    /// <summary>What makes a probe of the kind wait for more.</summary>
+    /// <summary>A prefix that makes a probe of the given kind wait for more data.</summary>
     private static byte[] Start(string kind) => kind switch
     {
         "http" => "HTTP/1.1 200 OK\r\nX: "u8.ToArray(),

@@ -3,12 +3,14 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Tests.Health;
 
-/// <summary>What a server does after it has agreed to start TLS counts against the handshake, and costs no more than any other answer.</summary>
+/// <summary>
+/// After a server agrees to start TLS, errors count as handshake failures, and the same limits apply as to any other reply.
+/// </summary>
 public sealed class HostileStartTlsTests
 {
     private static readonly TlsSettings AnyTls = new(null, false, null, default);
 
-    // For each thing that the probe says, the server's answer; the first comes before.
+    // The server's greeting, followed by its reply to each message from the probe.
     private static readonly Dictionary<string, (ProbeSettings Probe, byte[][] Answers)> Kinds = new()
     {
         ["smtp"] = (Mail(MailProtocol.Smtp), ["220 mx\r\n"u8.ToArray(), "250 mx\r\n"u8.ToArray(), "220 go\r\n"u8.ToArray()]),
@@ -26,7 +28,7 @@ public sealed class HostileStartTlsTests
     [MemberData(nameof(Names))]
     public async Task Garbage_for_a_handshake_is_L6RSP(string kind)
     {
-        using var server = After(kind, async stream =>
+        using var server = AfterStartTls(kind, async stream =>
         {
             await ReadAsync(stream);
             await stream.WriteAsync("no TLS at all, but a long line of text\r\n"u8.ToArray());
@@ -40,18 +42,18 @@ public sealed class HostileStartTlsTests
     [MemberData(nameof(Names))]
     public async Task Close_instead_of_a_handshake_is_L6RSP(string kind)
     {
-        using var server = After(kind, ReadAsync);
+        using var server = AfterStartTls(kind, ReadAsync);
 
         Assert.Equal(ProbeCode.L6RSP, (await server.ProbeAsync(Kinds[kind].Probe)).Code);
     }
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Endless_handshake_is_given_up(string kind)
+    public async Task Endless_handshake_is_L6RSP(string kind)
     {
         // The first record announces a certificate message that never ends.
         byte[] record = [0x16, 0x03, 0x03, 0x40, 0x00, 0x0b, 0xff, 0xff, 0xff, .. new byte[0x4000 - 4]];
-        using var server = After(kind, async stream =>
+        using var server = AfterStartTls(kind, async stream =>
         {
             await ReadAsync(stream);
             while (true)
@@ -66,7 +68,7 @@ public sealed class HostileStartTlsTests
     {
         var results = await Task.WhenAll(Kinds.Keys.Select(async kind =>
         {
-            using var server = After(kind, ScriptedServer.UntilClosedAsync);
+            using var server = AfterStartTls(kind, ScriptedServer.UntilClosedAsync);
             return await server.ProbeAsync(Kinds[kind].Probe, timeoutMilliseconds: 2000);
         }));
 
@@ -74,7 +76,7 @@ public sealed class HostileStartTlsTests
         Assert.All(results, result => Assert.InRange(result.Duration, TimeSpan.FromSeconds(1.9), TimeSpan.FromSeconds(20)));
     }
 
-    private static ScriptedServer After(string kind, Func<Stream, Task> then) => new(async stream =>
+    private static ScriptedServer AfterStartTls(string kind, Func<Stream, Task> then) => new(async stream =>
     {
         var answers = Kinds[kind].Answers;
         await stream.WriteAsync(answers[0]);
@@ -87,7 +89,7 @@ public sealed class HostileStartTlsTests
         await then(stream);
     });
 
-    // What a probe says at a time fits one segment.
+    // Each message from a probe fits in one segment.
     private static async Task ReadAsync(Stream stream) => _ = await stream.ReadAsync(new byte[4096]);
 
     private static MailProbeSettings Mail(MailProtocol protocol) => new(protocol, "lb", TlsUse.StartTls, AnyTls, null);

@@ -35,7 +35,7 @@ public sealed class HttpHeadTests
     [InlineData("HTTP/1.1\r\n\r\n")]
     [InlineData("\r\nHTTP/1.1 200 OK\r\n\r\n")]
     [InlineData("HTTP/1.1 100 Continue\r\n\r\nnonsense")]
-    public void Other_beginnings_are_bad(string text) => Assert.Equal(HttpHeadState.Bad, Parse(text).State);
+    public void Malformed_status_line_is_rejected(string text) => Assert.Equal(HttpHeadState.Bad, Parse(text).State);
 
     [Fact]
     public void Every_truncation_waits_for_more()

@@ -19,17 +19,17 @@ public sealed class IcmpProbeTests
     }
 
     [Fact]
-    public void Only_the_own_echo_is_an_answer()
+    public void Only_the_matching_echo_reply_is_accepted()
     {
         byte[] request = [8, 0, 1, 2, 3, 4, 5, 6, .. Enumerable.Range(0, 16).Select(i => (byte)i)];
         byte[] reply = [0, 0, 9, 9, 9, 9, 9, 9, .. request[8..]];
 
-        Assert.True(IcmpProbe.Answers(reply, request, is6: false));
-        Assert.False(IcmpProbe.Answers(request, request, is6: false));
-        Assert.False(IcmpProbe.Answers(reply, request, is6: true));
-        Assert.False(IcmpProbe.Answers(reply.AsSpan(0, 23), request, is6: false));
+        Assert.True(IcmpProbe.IsReplyTo(reply, request, is6: false));
+        Assert.False(IcmpProbe.IsReplyTo(request, request, is6: false));
+        Assert.False(IcmpProbe.IsReplyTo(reply, request, is6: true));
+        Assert.False(IcmpProbe.IsReplyTo(reply.AsSpan(0, 23), request, is6: false));
         reply[23] ^= 1;
-        Assert.False(IcmpProbe.Answers(reply, request, is6: false));
+        Assert.False(IcmpProbe.IsReplyTo(reply, request, is6: false));
     }
 
     private static Task<ProbeResult> RunAsync(string host, int timeoutMilliseconds)

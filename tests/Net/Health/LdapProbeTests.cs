@@ -24,9 +24,9 @@ public sealed class LdapProbeTests
     [InlineData("3083ffffff", ProbeCode.L7RSP, "an LDAP message of 16777215 bytes")]
     [InlineData("48545450", ProbeCode.L7RSP, "not an LDAP message: HT")]
     [InlineData("300c", ProbeCode.L7RSP, "closed without an answer")]
-    public async Task Answer_to_the_bind_is_judged(string answer, ProbeCode code, string detail)
+    public async Task Bind_response_determines_the_result(string answer, ProbeCode code, string detail)
     {
-        using var server = Answering(answer);
+        using var server = Replying(answer);
 
         var result = await server.ProbeAsync(Anonymous);
 
@@ -34,9 +34,9 @@ public sealed class LdapProbeTests
     }
 
     [Fact]
-    public async Task Bind_and_unbind_are_sent_as_RFC_4511_has_them()
+    public async Task Bind_and_unbind_encoding_follows_RFC_4511()
     {
-        var heard = new TaskCompletionSource<byte[]>();
+        var received = new TaskCompletionSource<byte[]>();
         using var server = new ScriptedServer(async stream =>
         {
             var bind = new byte[19];
@@ -44,28 +44,28 @@ public sealed class LdapProbeTests
             await stream.WriteAsync(Convert.FromHexString("300c02010161070a010004000400"));
             var unbind = new byte[7];
             await stream.ReadExactlyAsync(unbind);
-            heard.SetResult([.. bind, .. unbind]);
+            received.SetResult([.. bind, .. unbind]);
         });
 
         Assert.Equal(ProbeCode.L7OK, (await server.ProbeAsync(Anonymous with { User = "cn=a", Password = "p" })).Code);
 
         // SEQUENCE { 1, [APPLICATION 0] { 3, "cn=a", [0] "p" } }, SEQUENCE { 2, [APPLICATION 2] NULL }.
-        Assert.Equal("3011020101600C0201030404636E3D61800170", Convert.ToHexString((await heard.Task)[..19]));
-        Assert.Equal("30050201024200", Convert.ToHexString((await heard.Task)[19..]));
+        Assert.Equal("3011020101600C0201030404636E3D61800170", Convert.ToHexString((await received.Task)[..19]));
+        Assert.Equal("30050201024200", Convert.ToHexString((await received.Task)[19..]));
     }
 
     [Theory]
     [InlineData("300c02010178070a010104000400", ProbeCode.L7STS, "result 1 operationsError")]
     [InlineData("300c02010178070a010004000400ff", ProbeCode.L7RSP, "more than an answer before the TLS handshake")]
     [InlineData("300c02010161070a010004000400", ProbeCode.L7RSP, "not an answer of LDAP to what was asked")]
-    public async Task Answer_to_StartTLS_is_judged(string answer, ProbeCode code, string detail)
+    public async Task Bad_StartTLS_response_fails_the_probe(string answer, ProbeCode code, string detail)
     {
-        using var server = Answering(answer);
+        using var server = Replying(answer);
 
         var result = await server.ProbeAsync(Anonymous with { Use = TlsUse.StartTls, Tls = AnyTls });
 
         Assert.Equal((code, detail), (result.Code, result.Detail));
     }
 
-    private static ScriptedServer Answering(string hex) => ScriptedServer.Answering(Convert.FromHexString(hex.Replace(" ", "")));
+    private static ScriptedServer Replying(string hex) => ScriptedServer.Replying(Convert.FromHexString(hex.Replace(" ", "")));
 }

@@ -41,7 +41,7 @@ public sealed class MailProbeTests
 
     [Theory]
     [MemberData(nameof(Dialogues))]
-    public async Task Conversation_is_judged(MailProtocol protocol, string greeting, (string, string)[] turns, ProbeCode code, string detail)
+    public async Task Server_replies_determine_the_result(MailProtocol protocol, string greeting, (string, string)[] turns, ProbeCode code, string detail)
     {
         using var server = Dialogue(greeting, turns);
 
@@ -52,7 +52,7 @@ public sealed class MailProbeTests
 
     [Theory]
     [MemberData(nameof(Logins))]
-    public async Task Login_is_judged(MailProtocol protocol, string greeting, (string, string)[] turns, ProbeCode code)
+    public async Task Login_reply_determines_the_result(MailProtocol protocol, string greeting, (string, string)[] turns, ProbeCode code)
     {
         using var server = Dialogue(greeting, turns);
 
@@ -63,7 +63,7 @@ public sealed class MailProbeTests
     [InlineData(MailProtocol.Smtp, "220 x\r\n", "EHLO lb", "250 x\r\n", "STARTTLS", "220 go\r\n")]
     [InlineData(MailProtocol.Pop3, "+OK\r\n", null, null, "STLS", "+OK go\r\n")]
     [InlineData(MailProtocol.Imap, "* OK\r\n", null, null, "ha STARTTLS", "ha OK go\r\n")]
-    public async Task Answer_smuggled_in_before_the_handshake_is_refused(
+    public async Task Reply_injected_before_the_handshake_is_rejected(
         MailProtocol protocol, string greeting, string? hello, string? helloAnswer, string command, string answer)
     {
         (string, string) turn = (command, answer + answer);
@@ -100,7 +100,7 @@ public sealed class MailProbeTests
 
         // The greeting was good; this server then never answers QUIT.
         Assert.Equal(ProbeCode.L7TOUT, result.Code);
-        Assert.Equal("", certificate.AskedFor);
+        Assert.Equal("", certificate.RequestedName);
     }
 
     private static MailProbeSettings Mail(MailProtocol protocol) => new(protocol, "lb", TlsUse.None, null, null);

@@ -5,13 +5,13 @@ namespace HaActors.Net.Tests.Health;
 
 public sealed class NotifyQueuesTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(15);
 
     private readonly HeldPrograms _programs = new();
-    private readonly BlockingCollection<NotifyOutcome> _told = [];
+    private readonly BlockingCollection<NotifyOutcome> _outcomes = [];
 
     [Fact]
-    public void Programs_of_one_subject_wait_for_each_other_and_those_of_another_do_not()
+    public void Programs_are_serialized_per_subject()
     {
         using var queues = Queues();
         Run(queues, "app/s1", "one");
@@ -20,22 +20,22 @@ public sealed class NotifyQueuesTests
 
         Assert.Equal(["one", "other"], new[] { _programs.Next(), _programs.Next() }.Order());
         _programs.End("other");
-        Assert.Equal(("app/s2", "other"), Told());
-        Assert.Empty(_programs.Begun);
+        Assert.Equal(("app/s2", "other"), NextOutcome());
+        Assert.Empty(_programs.Started);
         _programs.End("one");
-        Assert.Equal(("app/s1", "one"), Told());
+        Assert.Equal(("app/s1", "one"), NextOutcome());
         Assert.Equal("two", _programs.Next());
         _programs.End("two");
     }
 
     [Fact]
-    public void Subject_that_changes_faster_than_its_programs_loses_its_oldest_pair()
+    public void Full_queue_drops_its_oldest_pair()
     {
         using var queues = Queues();
         for (var i = 0; i <= 11; i++)
             Run(queues, "app/s1", $"{i}");
 
-        Assert.Equal([("app/s1", "1"), ("app/s1", "2")], [Told(), Told()]);
+        Assert.Equal([("app/s1", "1"), ("app/s1", "2")], [NextOutcome(), NextOutcome()]);
         foreach (var next in new[] { "0", "3", "4" })
         {
             Assert.Equal(next, _programs.Next());
@@ -46,7 +46,7 @@ public sealed class NotifyQueuesTests
     }
 
     [Fact]
-    public void Outcome_that_nobody_heard_is_told_to_the_next_observer()
+    public void Unobserved_outcome_is_delivered_to_the_next_observer()
     {
         using var queues = Queues();
         queues.Observer = null;
@@ -54,17 +54,17 @@ public sealed class NotifyQueuesTests
         Run(queues, "app/s1", "two");
         _programs.Next();
         _programs.End("one");
-        // It begins after the outcome of the one before was kept.
+        // The second program starts after the outcome of the first has been stored.
         _programs.Next();
 
-        queues.Observer = _told.Add;
+        queues.Observer = _outcomes.Add;
 
-        Assert.Equal(("app/s1", "one"), Told());
+        Assert.Equal(("app/s1", "one"), NextOutcome());
         _programs.End("two");
     }
 
     [Fact]
-    public void End_of_the_process_lets_programs_finish_and_kills_those_that_do_not()
+    public void Dispose_waits_for_programs_and_kills_those_that_do_not_finish()
     {
         var queues = Queues();
         Run(queues, "app/s1", "one");
@@ -77,32 +77,32 @@ public sealed class NotifyQueuesTests
         Run(queues, "app/s1", "too late");
 
         Assert.Equal(["two"], _programs.Killed);
-        Assert.Equal(["two"], _programs.Begun);
+        Assert.Equal(["two"], _programs.Started);
     }
 
-    private NotifyQueues Queues() => new(_programs) { Observer = _told.Add };
+    private NotifyQueues Queues() => new(_programs) { Observer = _outcomes.Add };
 
-    private static void Run(NotifyQueues queues, string subject, string program) => queues.Run(subject, program, [program], [], Patience);
+    private static void Run(NotifyQueues queues, string subject, string program) => queues.Run(subject, program, [program], [], TestTimeout);
 
-    private (string Subject, string Key) Told()
+    private (string Subject, string Key) NextOutcome()
     {
-        Assert.True(_told.TryTake(out var outcome, Patience));
+        Assert.True(_outcomes.TryTake(out var outcome, TestTimeout));
         return (outcome!.Subject, outcome.Key);
     }
 
-    /// <summary>Programs that end when the test says so.</summary>
+    /// <summary>Fake programs that run until the test ends them.</summary>
     private sealed class HeldPrograms : IProgramRunner
     {
         private readonly ConcurrentDictionary<string, TaskCompletionSource<ProbeResult>> _ends = new();
         private volatile bool _isOpen;
 
-        public BlockingCollection<string> Begun { get; } = [];
+        public BlockingCollection<string> Started { get; } = [];
 
         public ConcurrentQueue<string> Killed { get; } = [];
 
         public string Next()
         {
-            Assert.True(Begun.TryTake(out var program, Patience));
+            Assert.True(Started.TryTake(out var program, TestTimeout));
             return program!;
         }
 
@@ -118,7 +118,7 @@ public sealed class NotifyQueuesTests
         public async Task<ProbeResult> RunAsync(ProgramCall call, CancellationToken cancel)
         {
             var end = EndOf(call.Command);
-            Begun.Add(call.Command, CancellationToken.None);
+            Started.Add(call.Command, CancellationToken.None);
             if (_isOpen)
                 End(call.Command);
 

@@ -20,7 +20,7 @@ public sealed class ProbeTests : IDisposable
     private int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     [Fact]
-    public async Task Tcp_probe_of_a_listening_server_succeeds_and_leaves_with_a_reset()
+    public async Task Tcp_probe_of_a_listening_server_succeeds_and_closes_with_a_reset()
     {
         var result = await Run(null);
         using var server = await _listener.AcceptSocketAsync();
@@ -28,7 +28,7 @@ public sealed class ProbeTests : IDisposable
         Assert.Equal(ProbeCode.L4OK, result.Code);
         Assert.True(result.Ok);
         Assert.True(result.Duration > TimeSpan.Zero);
-        server.HearsAReset();
+        server.ExpectReset();
     }
 
     [Fact]
@@ -54,9 +54,9 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Name_of_both_families_is_probed_where_traffic_goes()
+    public async Task Dual_stack_name_is_probed_at_the_address_used_for_traffic()
     {
-        // As localhost is on Debian; the server listens on IPv4 only.
+        // Resolves like localhost on Debian. The server listens on IPv4 only.
         var names = new HostNames(_ => [IPAddress.IPv6Loopback, IPAddress.Loopback]);
 
         Assert.Equal(ProbeCode.L4OK, (await Run(null, host: "web.example", names: names)).Code);
@@ -107,13 +107,13 @@ public sealed class ProbeTests : IDisposable
         "HTTP/1.1 200 OK\r\nContent-Length: 2, 3\r\n\r\n",
         ProbeCode.L7RSP,
         "invalid response: Content-Length is not a number, or has different values")]
-    public async Task Http_probe_judges_the_answer(string answer, ProbeCode code, string detail)
+    public async Task Http_response_determines_the_result(string response, ProbeCode code, string detail)
     {
         var run = Run(Get);
         using (var server = await _listener.AcceptSocketAsync())
         {
-            server.Hears($"GET /alive HTTP/1.1\r\nHost: 127.0.0.1:{Port}\r\nUser-Agent: haactors\r\nAccept: */*\r\nConnection: close\r\n\r\n");
-            server.Say(answer);
+            server.Expect($"GET /alive HTTP/1.1\r\nHost: 127.0.0.1:{Port}\r\nUser-Agent: haactors\r\nAccept: */*\r\nConnection: close\r\n\r\n");
+            server.SendText(response);
         }
 
         var result = await run;
@@ -122,13 +122,13 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Answer_in_small_pieces_is_put_together()
+    public async Task Fragmented_response_is_reassembled()
     {
         var run = Run(Get);
         using var server = await _listener.AcceptSocketAsync();
         server.NoDelay = true;
         foreach (var each in "HTTP/1.1 204 No Content\r\n\r\n")
-            server.Say(each.ToString());
+            server.SendText(each.ToString());
 
         Assert.Equal(ProbeCode.L7OK, (await run).Code);
     }
@@ -146,7 +146,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Endless_head_is_given_up_after_64_kB()
+    public async Task Endless_head_fails_after_64_kB()
     {
         var run = Run(Get);
         using var server = await _listener.AcceptSocketAsync();
@@ -158,7 +158,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Cancelled_probe_ends_with_a_result_that_is_no_success()
+    public async Task Cancelled_probe_returns_an_unknown_result()
     {
         using var cancel = new CancellationTokenSource();
         var run = Run(Get, cancel: cancel.Token);
@@ -174,7 +174,7 @@ public sealed class ProbeTests : IDisposable
     [InlineData(SocketError.AddressNotAvailable)]
     [InlineData(SocketError.TooManyOpenSockets)]
     [InlineData(SocketError.NoBufferSpaceAvailable)]
-    public async Task What_this_machine_lacks_is_SOCKERR(SocketError error) =>
+    public async Task Local_resource_shortage_is_SOCKERR(SocketError error) =>
         Assert.Equal(ProbeCode.SOCKERR, (await new Failing(new SocketException((int)error)).RunAsync(default)).Code);
 
     public void Dispose() => _listener.Dispose();

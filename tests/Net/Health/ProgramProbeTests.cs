@@ -11,7 +11,7 @@ namespace HaActors.Net.Tests.Health;
 
 public sealed class ProgramProbeTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("ha-program-").FullName;
 
@@ -33,7 +33,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Environment_names_the_target_and_nothing_else_of_this_process()
+    public async Task Environment_describes_the_target_and_is_not_inherited()
     {
         Environment.SetEnvironmentVariable("HA_TEST_OF_THIS_PROCESS", "x");
 
@@ -42,11 +42,11 @@ public sealed class ProgramProbeTests : IDisposable
         Assert.Equal("app s1 10.77.0.12 8080 unset", result.Detail);
     }
 
-    // Libraries open descriptors that programs would inherit, libpcap its raw socket.
+    // Libraries open descriptors that programs would inherit, for example libpcap's raw socket.
     [Fact]
     public async Task Program_inherits_its_standard_streams_and_nothing_else()
     {
-        // dup(2) leaves the flag out.
+        // dup(2) does not set close-on-exec.
         var leaking = Dup(0);
         try
         {
@@ -66,21 +66,21 @@ public sealed class ProgramProbeTests : IDisposable
     public async Task Program_runs_as_the_account_that_is_named(string user, string expected)
     {
         Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, to be somebody else");
-        var result = await RunAsync(new ProgramProbeSettings("/bin/sh", ["-c", "echo $(id -un) $(id -gn)"], Patience) { User = user });
+        var result = await RunAsync(new ProgramProbeSettings("/bin/sh", ["-c", "echo $(id -un) $(id -gn)"], TestTimeout) { User = user });
         Assert.Equal((ProbeCode.PROCOK, expected), (result.Code, result.Detail));
     }
 
     [Fact]
     public async Task Account_that_is_missing_is_a_failure_with_its_name()
     {
-        var result = await RunAsync(new ProgramProbeSettings("/bin/true", [], Patience) { User = "no_such_account" });
+        var result = await RunAsync(new ProgramProbeSettings("/bin/true", [], TestTimeout) { User = "no_such_account" });
         Assert.Equal((ProbeCode.PROCERR, "cannot be started: there is no account no_such_account"), (result.Code, result.Detail));
     }
 
     [Fact]
     public async Task Arguments_are_passed_as_they_are()
     {
-        var result = await RunAsync(new ProgramProbeSettings("/bin/echo", ["a  b", "$HOME", "*"], Patience));
+        var result = await RunAsync(new ProgramProbeSettings("/bin/echo", ["a  b", "$HOME", "*"], TestTimeout));
 
         Assert.Equal("a  b $HOME *", result.Detail);
     }
@@ -90,7 +90,7 @@ public sealed class ProgramProbeTests : IDisposable
     [InlineData("/proc/version", "cannot be started: /proc/version: Permission denied (errno 13)")]
     public async Task Program_that_cannot_be_started_is_a_failure_with_its_reason(string command, string detail)
     {
-        var result = await RunAsync(new ProgramProbeSettings(command, [], Patience));
+        var result = await RunAsync(new ProgramProbeSettings(command, [], TestTimeout));
 
         Assert.Equal((ProbeCode.PROCERR, detail), (result.Code, result.Detail));
     }
@@ -115,7 +115,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_program_leaves_behind_ends_with_it()
+    public async Task Background_children_are_killed_when_the_program_exits()
     {
         Assert.Equal(ProbeCode.PROCOK, (await RunAsync($"trap '' INT HUP; sleep 1000 & echo $! >{PidFile}")).Code);
 
@@ -123,7 +123,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Descendant_that_left_the_group_does_not_hold_up_the_verdict()
+    public async Task Descendant_that_left_the_group_does_not_delay_the_result()
     {
         var result = await RunAsync($"echo done; setsid sh -c 'echo $$ >{PidFile}; exec sleep 1000' & while ! [ -s {PidFile} ]; do :; done");
 
@@ -145,7 +145,7 @@ public sealed class ProgramProbeTests : IDisposable
     {
         using var cancel = new CancellationTokenSource();
         var run = RunAsync($"trap '' INT; echo $$ >{PidFile}; while :; do sleep 1; done", cancel: cancel.Token);
-        Assert.True(SpinWait.SpinUntil(() => File.Exists(PidFile) && new FileInfo(PidFile).Length > 1, Patience));
+        Assert.True(SpinWait.SpinUntil(() => File.Exists(PidFile) && new FileInfo(PidFile).Length > 1, TestTimeout));
         await cancel.CancelAsync();
 
         Assert.Equal(ProbeCode.Unknown, (await run).Code);
@@ -153,14 +153,14 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public void Program_that_was_late_ends_with_its_check()
+    public void Timed_out_program_is_killed_when_its_check_is_disposed()
     {
         using var scheduler = new CheckScheduler();
-        using var told = new BlockingCollection<CheckReport>();
-        var program = new ProgramProbeSettings("/bin/sh", ["-c", $"trap '' INT; echo $$ >{PidFile}; while :; do sleep 1; done"], Patience * 10);
-        var check = new CheckSettings(program, Patience, Patience, Patience, TimeSpan.FromSeconds(1), 2, 3);
-        var running = scheduler.Start(check, new ProbeFactory().Create("app", check, new ServerSettings("s1", "10.77.0.12", 8080, 100, false)), default, told.Add);
-        Assert.True(told.TryTake(out var late, Patience));
+        using var reports = new BlockingCollection<CheckReport>();
+        var program = new ProgramProbeSettings("/bin/sh", ["-c", $"trap '' INT; echo $$ >{PidFile}; while :; do sleep 1; done"], TestTimeout * 10);
+        var check = new CheckSettings(program, TestTimeout, TestTimeout, TestTimeout, TimeSpan.FromSeconds(1), 2, 3);
+        var running = scheduler.Start(check, new ProbeFactory().Create("app", check, new ServerSettings("s1", "10.77.0.12", 8080, 100, false)), default, reports.Add);
+        Assert.True(reports.TryTake(out var late, TestTimeout));
         Assert.Equal(ProbeCode.PROCTOUT, late.Last.Code);
 
         running.Dispose();
@@ -203,11 +203,11 @@ public sealed class ProgramProbeTests : IDisposable
 
     private int PidInFile() => int.Parse(File.ReadAllText(PidFile), CultureInfo.InvariantCulture);
 
-    /// <summary>Gone, or dead and not yet reaped by the init process that it fell to.</summary>
+    /// <summary>Asserts that the process is gone, or is a zombie that init has not reaped yet.</summary>
     private void AssertGone()
     {
         var stat = $"/proc/{PidInFile()}/stat";
-        Assert.True(SpinWait.SpinUntil(IsGone, Patience), "the process is still there");
+        Assert.True(SpinWait.SpinUntil(IsGone, TestTimeout), "the process is still there");
 
         bool IsGone()
         {

@@ -6,39 +6,39 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Tests.Health;
 
-/// <summary>A server on loopback whose one connection at a time is played by the test.</summary>
+/// <summary>A loopback server that runs a test-supplied script for each connection.</summary>
 internal sealed class ScriptedServer : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly List<Task> _connections = [];
 
-    public ScriptedServer(Func<Stream, Task> play)
+    public ScriptedServer(Func<Stream, Task> script)
     {
         _listener.Start();
-        _ = AcceptAsync(play);
+        _ = AcceptAsync(script);
     }
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     /// <summary>Sends bytes and closes.</summary>
-    public static ScriptedServer Saying(string text) => new(stream => stream.WriteAsync(Encoding.Latin1.GetBytes(text)).AsTask());
+    public static ScriptedServer Sending(string text) => new(stream => stream.WriteAsync(Encoding.Latin1.GetBytes(text)).AsTask());
 
-    /// <summary>Sends bytes and stays silent until the probe leaves.</summary>
-    public static ScriptedServer SayingAndStaying(string text) => new(async stream =>
+    /// <summary>Sends bytes, then stays silent until the probe disconnects.</summary>
+    public static ScriptedServer SendingAndStayingOpen(string text) => new(async stream =>
     {
         await stream.WriteAsync(Encoding.Latin1.GetBytes(text));
         await UntilClosedAsync(stream);
     });
 
-    /// <summary>Sends bytes and ends, with the probe's words read so that no reset overtakes them.</summary>
-    public static ScriptedServer Answering(byte[] bytes) => new(async stream =>
+    /// <summary>Sends bytes and half-closes. Reads the probe's request so that no reset overtakes the reply.</summary>
+    public static ScriptedServer Replying(byte[] bytes) => new(async stream =>
     {
         await stream.WriteAsync(bytes);
         ((NetworkStream)stream).Socket.Shutdown(SocketShutdown.Send);
         await UntilClosedAsync(stream);
     });
 
-    /// <summary>For each line heard that starts with the left side, says the right side.</summary>
+    /// <summary>For each received line that starts with the first string of a pair, sends the second string.</summary>
     public static ScriptedServer Dialogue(string greeting, params (string Heard, string Say)[] turns) => new(async stream =>
     {
         using var reader = new StreamReader(stream, Encoding.Latin1, leaveOpen: true);
@@ -60,12 +60,12 @@ internal sealed class ScriptedServer : IDisposable
         }
     }
 
-    /// <summary>One probe of this server.</summary>
-    /// <param name="timeoutMilliseconds">Long, unless the limit is what is tested.</param>
+    /// <summary>Probes this server once.</summary>
+    /// <param name="timeoutMilliseconds">Keep it long unless the timeout is under test.</param>
     public Task<ProbeResult> ProbeAsync(ProbeSettings settings, int timeoutMilliseconds = 30_000) => RunAsync(settings, Port, timeoutMilliseconds);
 
-    /// <summary>One question to an agent on this server.</summary>
-    public Task<ProbeResult> AskAgentAsync(int timeoutMilliseconds = 30_000)
+    /// <summary>Queries this server once as an agent.</summary>
+    public Task<ProbeResult> QueryAgentAsync(int timeoutMilliseconds = 30_000)
     {
         var timeout = TimeSpan.FromMilliseconds(timeoutMilliseconds);
         var check = new CheckSettings(new TcpProbeSettings(), timeout, timeout, timeout, timeout, 1, 1);
@@ -81,7 +81,7 @@ internal sealed class ScriptedServer : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    private async Task AcceptAsync(Func<Stream, Task> play)
+    private async Task AcceptAsync(Func<Stream, Task> script)
     {
         while (true)
         {
@@ -95,20 +95,20 @@ internal sealed class ScriptedServer : IDisposable
                 return;
             }
 
-            _connections.Add(PlayAsync(socket, play));
+            _connections.Add(RunScriptAsync(socket, script));
         }
     }
 
-    private static async Task PlayAsync(Socket socket, Func<Stream, Task> play)
+    private static async Task RunScriptAsync(Socket socket, Func<Stream, Task> script)
     {
         await using var stream = new NetworkStream(socket, ownsSocket: true);
         try
         {
-            await play(stream);
+            await script(stream);
         }
         catch (Exception error) when (error is IOException or System.Security.Authentication.AuthenticationException)
         {
-            // The probe left, as some tests want it to.
+            // The probe disconnected, as some tests expect.
         }
     }
 }

@@ -14,18 +14,18 @@ public sealed class ServiceProbeTests
     [InlineData("-WRONGPASS no\r\n", ProbeCode.L7STS, "WRONGPASS no")]
     [InlineData("+OK\r\n-LOADING dataset\r\n", ProbeCode.L7STS, "LOADING dataset")]
     [InlineData("HTTP/1.1 400\r\n", ProbeCode.L7RSP, "not the answer of Redis: HTTP/1.1 400")]
-    public async Task Redis_answers_are_judged(string answers, ProbeCode code, string detail) =>
-        await Judges(new RedisProbeSettings(null, "p", null), answers, code, detail);
+    public async Task Redis_reply_determines_the_result(string replies, ProbeCode code, string detail) =>
+        await AssertResultAsync(new RedisProbeSettings(null, "p", null), replies, code, detail);
 
     // Redis quotes what it does not understand, such as AUTH where that command was renamed.
     [Theory]
     [InlineData("-ERR unknown command 'AUTH', with args beginning with: 'hunter22'", "ERR unknown command 'AUTH', with args beginning with: '***")]
     [InlineData("-ERR what is hunter22 to mean", "ERR what is *** to mean")]
-    public async Task Password_that_a_server_quotes_is_in_no_result(string answer, string detail) =>
-        await Judges(new RedisProbeSettings(null, "hunter22", null), $"{answer}\r\n", ProbeCode.L7STS, detail);
+    public async Task Password_echoed_by_the_server_is_masked(string answer, string detail) =>
+        await AssertResultAsync(new RedisProbeSettings(null, "hunter22", null), $"{answer}\r\n", ProbeCode.L7STS, detail);
 
     [Fact]
-    public async Task Login_that_a_mail_server_quotes_is_in_no_result()
+    public async Task Login_echoed_by_a_mail_server_is_masked()
     {
         var login = new Login("u", "hunter22");
         using var server = Dialogue("220 hi\r\n", ("EHLO", "250 hi\r\n"), ("AUTH", $"502 what is {login.Plain}\r\n"));
@@ -42,15 +42,15 @@ public sealed class ServiceProbeTests
     [InlineData("E\0\0\0\u0018SPANIC\0C58030\0Mdisk\0\0", ProbeCode.L7STS, "disk")]
     [InlineData("E\0\0\0\u0004", ProbeCode.L7RSP, "not an answer of PostgreSQL: E????")]
     [InlineData("HTTP/1.1 400\r\n", ProbeCode.L7RSP, "not an answer of PostgreSQL: HTTP/")]
-    public async Task Postgresql_answers_are_judged(string answers, ProbeCode code, string detail) =>
-        await Judges(new PostgresqlProbeSettings("u", null), answers, code, detail);
+    public async Task Postgresql_reply_determines_the_result(string replies, ProbeCode code, string detail) =>
+        await AssertResultAsync(new PostgresqlProbeSettings("u", null), replies, code, detail);
 
     [Theory]
     [InlineData("N", ProbeCode.L7STS, "the server offers no TLS")]
     [InlineData("X", ProbeCode.L7RSP, "not an answer of PostgreSQL to SSLRequest")]
     [InlineData("SR", ProbeCode.L7RSP, "more than an answer before the TLS handshake")]
-    public async Task Postgresql_answers_to_SSLRequest_are_judged(string answer, ProbeCode code, string detail) =>
-        await Judges(new PostgresqlProbeSettings("u", new TlsSettings(null, false, null, default)), answer, code, detail);
+    public async Task Bad_Postgresql_reply_to_SSLRequest_fails_the_probe(string answer, ProbeCode code, string detail) =>
+        await AssertResultAsync(new PostgresqlProbeSettings("u", new TlsSettings(null, false, null, default)), answer, code, detail);
 
     [Theory]
     [InlineData("\u0005\0\0\0\n8.0\0\u0001\0\0\u0002\0", ProbeCode.L7OK, "8.0")]
@@ -58,8 +58,8 @@ public sealed class ServiceProbeTests
     [InlineData("\u0006\0\0\0\u00ff\u0010\u0004bus", ProbeCode.L7STS, "bus")]
     [InlineData("\u0005\0\0\0\t8.0\0", ProbeCode.L7RSP, "not a greeting of MySQL")]
     [InlineData("HTTP/1.1 400\r\n", ProbeCode.L7RSP, "not a packet of MySQL: HTTP")]
-    public async Task Mysql_answers_are_judged(string answers, ProbeCode code, string detail) =>
-        await Judges(new MysqlProbeSettings("u"), answers, code, detail);
+    public async Task Mysql_reply_determines_the_result(string replies, ProbeCode code, string detail) =>
+        await AssertResultAsync(new MysqlProbeSettings("u"), replies, code, detail);
 
     [Fact]
     public async Task Script_sends_and_expects_in_order()
@@ -76,14 +76,14 @@ public sealed class ServiceProbeTests
     }
 
     [Fact]
-    public async Task Script_does_not_find_again_what_it_has_passed()
+    public async Task Script_does_not_match_consumed_input_again()
     {
-        await Judges(
+        await AssertResultAsync(
             new ScriptProbeSettings([Expect("a"), Expect("a")], null), "ba", ProbeCode.L7RSP, "step 2, a: closed without an answer");
     }
 
     [Fact]
-    public async Task Expected_bytes_are_found_across_pieces()
+    public async Task Expected_bytes_are_found_across_reads()
     {
         using var server = new ScriptedServer(async stream =>
         {
@@ -97,9 +97,9 @@ public sealed class ServiceProbeTests
         Assert.Equal(ProbeCode.L7OK, (await server.ProbeAsync(new ScriptProbeSettings([Expect("aabb")], null))).Code);
     }
 
-    private static async Task Judges(ProbeSettings settings, string answers, ProbeCode code, string detail)
+    private static async Task AssertResultAsync(ProbeSettings settings, string replies, ProbeCode code, string detail)
     {
-        using var server = Answering(Encoding.Latin1.GetBytes(answers));
+        using var server = Replying(Encoding.Latin1.GetBytes(replies));
 
         var result = await server.ProbeAsync(settings);
 

@@ -4,14 +4,14 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Health;
 
-/// <summary>A certificate that vouches for itself, for mail.example.org and 127.0.0.1, and its PEM file.</summary>
+/// <summary>A self-signed certificate for mail.example.org and 127.0.0.1, and its PEM file.</summary>
 internal sealed class TestCertificate : IDisposable
 {
     private readonly X509Certificate2 _certificate;
 
     public TestCertificate(TimeSpan validFor)
     {
-        using var made = TestAuthority.SelfSigned("mail.example.org", validFor);
+        using var made = TestCa.SelfSigned("mail.example.org", validFor);
         _certificate = X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), null);
         PemFile = Path.GetTempFileName();
         File.WriteAllText(PemFile, _certificate.ExportCertificatePem());
@@ -19,15 +19,15 @@ internal sealed class TestCertificate : IDisposable
 
     public string PemFile { get; }
 
-    /// <summary>Name that the last client asked for.</summary>
-    public string? AskedFor { get; private set; }
+    /// <summary>The server name (SNI) that the last client sent.</summary>
+    public string? RequestedName { get; private set; }
 
     public async Task<SslStream> ServeAsync(Stream stream)
     {
         var tls = new SslStream(stream);
         await tls.AuthenticateAsServerAsync((_, hello, _, _) =>
         {
-            AskedFor = hello.ServerName;
+            RequestedName = hello.ServerName;
             return ValueTask.FromResult(new SslServerAuthenticationOptions { ServerCertificate = _certificate });
         }, null);
         return tls;

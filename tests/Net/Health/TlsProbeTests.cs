@@ -22,12 +22,12 @@ public sealed class TlsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Name_is_asked_for_and_must_be_in_the_certificate()
+    public async Task SNI_is_sent_and_must_match_the_certificate()
     {
         using var server = Serving(_certificate);
 
         Assert.Equal(ProbeCode.L6OK, (await server.ProbeAsync(Tls("mail.example.org", caFile: _certificate.PemFile))).Code);
-        Assert.Equal("mail.example.org", _certificate.AskedFor);
+        Assert.Equal("mail.example.org", _certificate.RequestedName);
 
         var other = await server.ProbeAsync(Tls("www.example.org", caFile: _certificate.PemFile));
         Assert.Equal((ProbeCode.L6RSP, "the certificate is not for www.example.org"), (other.Code, other.Detail));
@@ -56,7 +56,7 @@ public sealed class TlsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Certificate_that_ends_soon_is_told_of()
+    public async Task Certificate_that_expires_soon_gives_a_warning()
     {
         using var ending = new TestCertificate(TimeSpan.FromDays(5.5));
         using var server = Serving(ending);
@@ -68,7 +68,7 @@ public sealed class TlsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Missing_file_of_authorities_fails_with_its_name()
+    public async Task Missing_CA_file_fails_with_its_name()
     {
         using var server = Serving(_certificate);
 
@@ -79,7 +79,7 @@ public sealed class TlsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Https_probe_judges_the_status_within_TLS()
+    public async Task Https_probe_checks_the_status_code()
     {
         using var server = new ScriptedServer(async stream =>
         {
@@ -96,7 +96,7 @@ public sealed class TlsProbeTests : IDisposable
     [Fact]
     public async Task Silence_in_the_handshake_is_L6TOUT()
     {
-        using var server = ScriptedServer.SayingAndStaying("");
+        using var server = ScriptedServer.SendingAndStayingOpen("");
 
         var result = await server.ProbeAsync(Tls(), timeoutMilliseconds: 1000);
 

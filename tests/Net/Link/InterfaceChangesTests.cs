@@ -5,11 +5,11 @@ namespace HaActors.Net.Tests.Link;
 public sealed class InterfaceChangesTests
 {
     [Fact]
-    public async Task Look_after_the_end_finds_nothing_and_returns()
+    public async Task Poll_after_dispose_returns_false_without_blocking()
     {
         var changes = new InterfaceChanges();
-        Assert.True(changes.TakeAny());
+        Assert.True(changes.ConsumeChanges());
         changes.Dispose();
-        Assert.False(await Task.Run(changes.TakeAny).WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.False(await Task.Run(changes.ConsumeChanges).WaitAsync(TimeSpan.FromSeconds(30)));
     }
 }

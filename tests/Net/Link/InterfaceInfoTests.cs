@@ -14,11 +14,11 @@ public sealed class InterfaceInfoTests
     }
 
     [SkippableFact]
-    public Task Address_with_the_scope_of_the_host_is_a_vip_and_one_with_a_lifetime_is_not() => OwnNetwork.Run(() =>
+    public Task Host_scoped_address_is_a_vip_and_one_with_a_lifetime_is_not() => TestNetworkNamespace.Run(() =>
     {
-        OwnNetwork.Ip("addr add 10.77.0.11/24 dev eth0 valid_lft 600 preferred_lft 600");
-        OwnNetwork.Ip("addr add 10.77.0.101/32 dev eth0 scope host");
-        OwnNetwork.Ip("addr add 172.16.0.11/24 dev eth0");
+        TestNetworkNamespace.Ip("addr add 10.77.0.11/24 dev eth0 valid_lft 600 preferred_lft 600");
+        TestNetworkNamespace.Ip("addr add 10.77.0.101/32 dev eth0 scope host");
+        TestNetworkNamespace.Ip("addr add 172.16.0.11/24 dev eth0");
         var info = InterfaceInfo.Find("eth0")!;
         Assert.Equal(3, info.Addresses.Length);
         Assert.Equal([0x0a4d000bu, 0xac10000bu], info.OwnV4.Select(address => address.V4).Order());

@@ -1,10 +1,10 @@
 using HaActors.Net.Link;
 using HaActors.Net.Wire;
-using static HaActors.Net.Tests.Link.OwnNetwork;
+using static HaActors.Net.Tests.Link.TestNetworkNamespace;
 
 namespace HaActors.Net.Tests.Link;
 
-/// <summary>The kernel's own notices.</summary>
+/// <summary>Tests link notifications from the real kernel.</summary>
 public sealed class LinkWatcherTests
 {
     [SkippableFact]

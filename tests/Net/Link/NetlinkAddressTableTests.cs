@@ -1,17 +1,17 @@
 using System.Net;
 using HaActors.Net.Link;
 using HaActors.Net.Wire;
-using static HaActors.Net.Tests.Link.OwnNetwork;
+using static HaActors.Net.Tests.Link.TestNetworkNamespace;
 
 namespace HaActors.Net.Tests.Link;
 
-/// <summary>The kernel's own table.</summary>
+/// <summary>Tests against the real kernel's address table.</summary>
 public sealed class NetlinkAddressTableTests
 {
     [SkippableTheory]
     [InlineData("10.77.0.101", 24, "10.77.0.11/24", new[] { 32, 24, 16 })]
     [InlineData("2001:db8:77::101", 64, "2001:db8:77::11/64", new[] { 128 })]
-    public Task Address_goes_with_whatever_prefix_length_it_was_left(string address, byte length, string own, int[] left) => Run(() =>
+    public Task Leftover_address_is_removed_whatever_its_prefix_length(string address, byte length, string own, int[] left) => Run(() =>
     {
         Ip($"addr add {own} dev eth0");
         foreach (var other in left)
@@ -30,9 +30,9 @@ public sealed class NetlinkAddressTableTests
     [InlineData("", "10.77.0.1", true)]                                      // in the subnet of both
     [InlineData("default dev eth0", "192.0.2.1", true)]                      // no gateway to choose the address by
     [InlineData("192.0.2.1 dev eth1", "192.0.2.1", true)]                    // an interface without an address of its own
-    [InlineData("default via 10.77.0.1 dev eth0 onlink", "192.0.2.1", false)]     // the own address is still away
+    [InlineData("default via 10.77.0.1 dev eth0 onlink", "192.0.2.1", false)]     // the node's own address is still missing
     [InlineData("", "2001:db8:77::1", true)]
-    public Task Own_connections_come_from_no_vip(string route, string destination, bool isBack) => Run(() =>
+    public Task Outgoing_connections_never_use_a_vip_as_source(string route, string destination, bool isBack) => Run(() =>
     {
         Ip("link set lo up");
         Ip("link set eth0 up");
@@ -56,15 +56,15 @@ public sealed class NetlinkAddressTableTests
     });
 
     [SkippableFact]
-    public Task Own_address_that_detection_holds_back_is_usable_at_once_and_for_good() => Run(() =>
+    public Task Tentative_own_address_becomes_usable_immediately_and_permanently() => Run(() =>
     {
-        // Without a carrier detection does not even begin.
+        // Without a carrier, duplicate address detection does not start.
         Ip("link set eth0 up");
         Ip("addr add 2001:db8:77::101/64 dev eth0");
         Assert.Contains("tentative", Ip("-6 addr show dev eth0"), StringComparison.Ordinal);
         using var table = new NetlinkAddressTable();
         var index = InterfaceInfo.Find("eth0")!.Index;
-        Assert.Equal(0, table.Settle([Address("2001:db8:77::101"), Address("2001:db8:77::102"), Address("10.77.0.101")]));
+        Assert.Equal(0, table.SkipDuplicateDetection([Address("2001:db8:77::101"), Address("2001:db8:77::102"), Address("10.77.0.101")]));
         var address = Ip("-o -6 addr show dev eth0");
         Assert.Contains(" 2001:db8:77::101/64 ", address, StringComparison.Ordinal);
         Assert.Contains("valid_lft forever", address, StringComparison.Ordinal);

@@ -20,7 +20,7 @@ public sealed class NetlinkMessageTests
     }
 
     [Fact]
-    public void Messages_and_attributes_are_taken_apart_again()
+    public void Messages_and_attributes_round_trip()
     {
         var buffer = new byte[128];
         var end = 0;
@@ -36,17 +36,17 @@ public sealed class NetlinkMessageTests
         ReadOnlySpan<byte> datagram = buffer.AsSpan(0, end);
         for (byte i = 1; i <= 2; i++)
         {
-            Assert.True(NetlinkMessage.TryTake(ref datagram, out var type, out var body));
+            Assert.True(NetlinkMessage.TryReadNext(ref datagram, out var type, out var body));
             Assert.Equal(i, type);
             Assert.Equal([i], NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], 9).ToArray());
             Assert.True(NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], 8).IsEmpty);
         }
 
-        Assert.False(NetlinkMessage.TryTake(ref datagram, out _, out _));
+        Assert.False(NetlinkMessage.TryReadNext(ref datagram, out _, out _));
     }
 
     [Fact]
-    public void Broken_lengths_end_the_reading()
+    public void Invalid_lengths_stop_parsing()
     {
         var random = new Random(16);
         var bytes = new byte[64];
@@ -55,7 +55,7 @@ public sealed class NetlinkMessageTests
             random.NextBytes(bytes);
             bytes[1] = bytes[2] = bytes[3] = 0;
             ReadOnlySpan<byte> datagram = bytes;
-            while (NetlinkMessage.TryTake(ref datagram, out _, out var body))
+            while (NetlinkMessage.TryReadNext(ref datagram, out _, out var body))
                 _ = NetlinkMessage.Find(body, 1);
         }
     }

@@ -4,62 +4,62 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Link;
 using HaActors.Net.Wire;
-using static HaActors.Net.Tests.Link.OwnNetwork;
+using static HaActors.Net.Tests.Link.TestNetworkNamespace;
 
 namespace HaActors.Net.Tests.Link;
 
-/// <summary>A port at each end of a cable: the near one sends from eth1, the far one hears it at eth0.</summary>
+/// <summary>Uses a port at each end of a veth pair: the near port sends on eth1 and the far port receives on eth0.</summary>
 public sealed class PcapLinkPortTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     [SkippableFact]
-    public Task Frames_that_come_faster_than_they_are_taken_are_counted() => Run(() =>
+    public Task Frames_dropped_by_a_slow_receiver_are_counted() => Run(() =>
     {
-        using var goOn = new ManualResetEventSlim();
+        using var resume = new ManualResetEventSlim();
         using var cable = new Cable();
-        cable.Far.Start(_ => goOn.Wait(), () => { });
+        cable.Far.Start(_ => resume.Wait(), () => { });
         Assert.Equal(0, cable.Far.Lost);
         for (var since = Stopwatch.StartNew(); cable.Far.Lost == 0;)
         {
-            Assert.True(since.Elapsed < Patience, "nothing was lost");
+            Assert.True(since.Elapsed < TestTimeout, "nothing was lost");
             for (var i = 0; i < 1000; i++)
-                cable.Near.Send(Claim());
+                cable.Near.Send(GratuitousArp());
         }
 
-        goOn.Set();
+        resume.Set();
     });
 
-    /// <summary>The redundancy thread sends, and must not stop the addresses of all interfaces for one that is stuck.</summary>
+    /// <summary>The redundancy thread sends frames, so one stuck interface must not stall the addresses of all others.</summary>
     [SkippableFact]
-    public Task Frame_that_finds_the_queue_full_is_refused_and_never_waits() => Run(() =>
+    public Task Send_fails_without_blocking_when_the_queue_is_full() => Run(() =>
     {
         using var cable = new Cable();
-        Shape("eth1", "tbf rate 8kbit burst 1600 limit 100000000");
+        AddQdisc("eth1", "tbf rate 8kbit burst 1600 limit 100000000");
 
         var refused = false;
-        for (var since = Stopwatch.StartNew(); !refused && since.Elapsed < Patience;)
-            refused = !cable.Near.Send(Claim());
+        for (var since = Stopwatch.StartNew(); !refused && since.Elapsed < TestTimeout;)
+            refused = !cable.Near.Send(GratuitousArp());
 
         Assert.True(refused);
     });
 
-    /// <summary>The engine makes that thread a real-time one, which the pool's must never be.</summary>
+    /// <summary>The engine gives this thread real-time priority, which a pool thread must never have.</summary>
     [SkippableFact]
-    public Task Frames_arrive_on_a_thread_of_the_ports_own() => Run(() =>
+    public Task Frames_arrive_on_a_dedicated_thread() => Run(() =>
     {
         using var threads = new BlockingCollection<Thread>();
         using var cable = new Cable();
         cable.Far.Start(_ => threads.Add(Thread.CurrentThread), () => { });
 
-        cable.Near.Send(Claim());
+        cable.Near.Send(GratuitousArp());
 
-        Assert.True(threads.TryTake(out var thread, Patience));
+        Assert.True(threads.TryTake(out var thread, TestTimeout));
         Assert.False(thread.IsThreadPoolThread);
     });
 
     [SkippableFact]
-    public Task Adverts_and_claims_pass_by_payload_that_waits_for_the_link() => Run(() =>
+    public Task Adverts_and_gratuitous_ARP_overtake_queued_traffic() => Run(() =>
     {
         using var arrived = new CountdownEvent(2);
         using var cable = new Cable();
@@ -71,14 +71,14 @@ public sealed class PcapLinkPortTests
             },
             () => { });
         Ip("address add 192.0.2.1/24 brd + dev eth1");
-        Shape("eth1", "handle 1: tbf rate 100kbit burst 2000 limit 100000000");
-        Shape("eth1", "parent 1:1 pfifo_fast", isRoot: false);
+        AddQdisc("eth1", "handle 1: tbf rate 100kbit burst 2000 limit 100000000");
+        AddQdisc("eth1", "parent 1:1 pfifo_fast", isRoot: false);
 
         var waiting = Fill(new IPEndPoint(IPAddress.Parse("192.0.2.255"), 9));
-        Assert.True(cable.Near.Send(Claim()));
+        Assert.True(cable.Near.Send(GratuitousArp()));
         Assert.True(cable.Near.SendPacket(Advert(), WireAddress.From(IPAddress.Parse("224.0.0.18"))));
 
-        Assert.True(arrived.Wait(Patience));
+        Assert.True(arrived.Wait(TestTimeout));
         Assert.InRange(Received("eth0"), 2, waiting / 2);
     });
 
@@ -91,17 +91,17 @@ public sealed class PcapLinkPortTests
 
         Ip("link delete eth1");
 
-        Assert.True(ended.Wait(Patience));
+        Assert.True(ended.Wait(TestTimeout));
     });
 
-    private static byte[] Claim()
+    private static byte[] GratuitousArp()
     {
         var frame = new byte[ArpFrame.FrameSize];
         ArpFrame.WriteGratuitous(frame, ArpFrame.Request, new MacAddress(0x0200_0000_0099), 0x0a4d0065);
         return frame;
     }
 
-    /// <summary>An IPv4 header of protocol 112 with 8 bytes behind it; the kernel fills in length, source and checksum.</summary>
+    /// <summary>An IPv4 header for protocol 112, followed by 8 bytes. The kernel fills in length, source and checksum.</summary>
     private static byte[] Advert() => [0x45, 0, 0, 0, 0, 0, 0, 0, 255, 112, 0, 0, 0, 0, 0, 0, 224, 0, 0, 18, .. new byte[8]];
 
     /// <summary>Sends datagrams until no more fit into the socket's share of the queue.</summary>

@@ -20,7 +20,7 @@ public sealed class EpollTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(-1)]
-    public void Wait_gives_back_token_and_events_of_a_signal(int timeoutMilliseconds)
+    public void Wait_returns_the_token_and_events_of_a_signal(int timeoutMilliseconds)
     {
         _epoll.Add(_event.Fd, EpollEvents.In, 0xfedc_ba98_7654_3210);
         _event.Signal();
@@ -33,16 +33,16 @@ public sealed class EpollTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Fine_wait_ends_by_a_signal_or_after_its_time(bool isFine)
+    public void High_resolution_wait_ends_on_a_signal_or_timeout(bool isFine)
     {
-        using var epoll = new Epoll(4) { IsFine = isFine };
+        using var epoll = new Epoll(4) { UsesPwait2 = isFine };
         epoll.Add(_event.Fd, EpollEvents.In, 7);
 
         var start = Stopwatch.GetTimestamp();
-        Assert.Equal(0, epoll.WaitFinely(1_300_000));
+        Assert.Equal(0, epoll.WaitNanoseconds(1_300_000));
         Assert.InRange(Stopwatch.GetElapsedTime(start).TotalMilliseconds, 1.3, 30_000);
         _event.Signal();
-        Assert.Equal(1, epoll.WaitFinely(-1));
+        Assert.Equal(1, epoll.WaitNanoseconds(-1));
         Assert.Equal(7ul, epoll.TokenAt(0));
     }
 

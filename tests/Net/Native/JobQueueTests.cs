@@ -8,7 +8,7 @@ public sealed class JobQueueTests
     private const int Fifo = 1;     // SCHED_FIFO, linux/sched.h
 
     [SkippableFact]
-    public void Only_urgent_jobs_go_before_ordinary_threads()
+    public void Only_urgent_jobs_run_with_real_time_priority()
     {
         var policies = new List<int>();
         var thread = new Thread(() =>
@@ -17,9 +17,9 @@ public sealed class JobQueueTests
             foreach (var isUrgent in (bool[])[false, true, true, false])
                 jobs.Add(() => policies.Add(Policy()), isUrgent);
             jobs.Close();
-            while (!jobs.IsOver)
-                Assert.True(jobs.TryDoNext(null));
-            Assert.False(jobs.TryDoNext(null));
+            while (!jobs.IsCompleted)
+                Assert.True(jobs.TryRunNext(null));
+            Assert.False(jobs.TryRunNext(null));
         });
         thread.Start();
         thread.Join();
@@ -29,10 +29,10 @@ public sealed class JobQueueTests
     }
 
     [Fact]
-    public void Nothing_comes_within_the_limit()
+    public void Empty_queue_times_out()
     {
         using var jobs = new JobQueue();
-        Assert.False(jobs.TryDoNext(TimeSpan.FromMilliseconds(1)));
+        Assert.False(jobs.TryRunNext(TimeSpan.FromMilliseconds(1)));
     }
 
     /// <summary>The 41st field, proc_pid_stat(5); the second is a name in brackets.</summary>

@@ -6,7 +6,7 @@ namespace HaActors.Net.Tests.Native;
 public sealed class LateCloseTests
 {
     [Fact]
-    public void Socket_has_a_high_copy_and_ends_when_that_is_disposed_too()
+    public void Socket_stays_open_until_its_high_numbered_duplicate_is_disposed()
     {
         var (ours, theirs) = SpawnCalls.OutputPair();
         using var peer = ours;

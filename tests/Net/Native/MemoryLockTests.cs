@@ -6,7 +6,7 @@ public sealed class MemoryLockTests
 {
     // proc_pid_maps(5).
     [Fact]
-    public void Readable_pages_are_locked_and_reserved_ones_and_the_kernels_are_not() => Assert.Equal(
+    public void Readable_mappings_are_locked_but_not_reserved_or_kernel_mappings() => Assert.Equal(
         [(0x1000ul, 0x2000ul), (0x7f0000000000ul, 0x1000ul)],
         MemoryLock.Mappings(
         [

@@ -2,16 +2,16 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Tests.Native;
 
-/// <summary>How the kernel shares out processors to threads.</summary>
+/// <summary>Tests thread scheduling priorities.</summary>
 public sealed class RealtimeThreadTests
 {
     [SkippableFact]
-    public void Favoured_thread_starts_ordinary_ones()
+    public void Raised_priority_is_not_inherited_by_new_threads()
     {
         var (own, started) = (0, 0);
         var thread = new Thread(() =>
         {
-            RealtimeThread.TryFavour();
+            RealtimeThread.TrySetHighPriority();
             own = Nice();
             var other = new Thread(() => started = Nice());
             other.Start();

@@ -15,7 +15,7 @@ public sealed class BalancerTests
     [InlineData(BalanceAlgorithm.StaticRoundRobin, new[] { 10, 2, 2 }, "0010200" + "0010200")]
     [InlineData(BalanceAlgorithm.LeastConnections, new[] { 1, 1, 1 }, "012012")]
     [InlineData(BalanceAlgorithm.First, new[] { 1, 100 }, "000")]
-    public void Picks_of_short_sessions(BalanceAlgorithm algorithm, int[] weights, string picks)
+    public void Short_sessions_follow_the_expected_server_sequence(BalanceAlgorithm algorithm, int[] weights, string picks)
     {
         var set = new Servers(algorithm, weights);
 
@@ -73,7 +73,7 @@ public sealed class BalancerTests
     [InlineData(BalanceAlgorithm.LeastConnections)]
     [InlineData(BalanceAlgorithm.First)]
     [InlineData(BalanceAlgorithm.Random)]
-    public void Full_servers_are_passed_over(BalanceAlgorithm algorithm)
+    public void Full_servers_are_skipped(BalanceAlgorithm algorithm)
     {
         var set = new Servers(algorithm, [256, 1, 1], maxConnections: 1);
 
@@ -84,7 +84,7 @@ public sealed class BalancerTests
     }
 
     [Fact]
-    public void Full_server_of_a_hash_is_named_all_the_same()
+    public void Hash_picks_its_server_even_when_full()
     {
         var set = new Servers(BalanceAlgorithm.Source, [1, 1], maxConnections: 1);
         var first = set.Open(set.Pick(hash: 7));
@@ -99,7 +99,7 @@ public sealed class BalancerTests
     [InlineData(BalanceAlgorithm.First)]
     [InlineData(BalanceAlgorithm.Random)]
     [InlineData(BalanceAlgorithm.Source)]
-    public void Failed_server_is_passed_over_unless_it_is_the_only_one(BalanceAlgorithm algorithm)
+    public void Failed_server_is_skipped_unless_it_is_the_only_one(BalanceAlgorithm algorithm)
     {
         var set = new Servers(algorithm, [256, 1]);
         for (ulong hash = 0; hash < 5; hash++)
@@ -164,7 +164,7 @@ public sealed class BalancerTests
 
         public int Open(int server)
         {
-            Assert.True(_servers[server].TryEnter());
+            Assert.True(_servers[server].TryAcquireSlot());
             return server;
         }
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
@@ -9,9 +9,9 @@ public sealed class BindTransferTests
     [Fact]
     public void Frontend_that_takes_a_port_gets_the_connections_that_wait_there()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         plane.Plane.OpenFrontend(plane.Frontend with { MaxConnections = 1 });
         using var first = plane.Connect();
         using var firstServer = Accept(listener);
@@ -19,18 +19,18 @@ public sealed class BindTransferTests
 
         plane.Plane.OpenFrontend(plane.Frontend with { Name = "renamed" });
 
-        queued.Say("still there");
+        queued.SendText("still there");
         using var server = Accept(listener);
-        server.Hears("still there");
+        server.Expect("still there");
         Assert.Equal([("renamed", true), ("www", false)], plane.Plane.Read().Frontends.Select(each => (each.Frontend, each.IsOpen)));
     }
 
     [Fact]
     public void Held_port_stays_open_until_it_is_taken_or_released()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         var (taken, dropped) = (plane.Frontend.Binds[0], FreePort());
         plane.Plane.OpenFrontend(plane.Frontend with { Binds = [taken, dropped] });
 

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
@@ -12,14 +12,14 @@ public sealed class BulkTests
     [Fact]
     public async Task Slow_reader_gets_64_MB_unchanged_and_slows_the_sender_down()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
 
         var sent = SendAsync(server, seed: 1);
-        // Nobody reads: what the sockets and one pipe can hold goes in, then the sender must be held up.
+        // The client is not reading, so the sender must block once the socket buffers and one pipe are full.
         await Task.Delay(200);
         var held = plane.Www.BytesOut;
         Assert.True(held < Size / 2, $"{held} bytes were taken without anybody reading");
@@ -30,11 +30,11 @@ public sealed class BulkTests
     }
 
     [Fact]
-    public async Task Both_directions_carry_bulk_at_once()
+    public async Task Bulk_data_flows_in_both_directions_concurrently()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
 
@@ -42,24 +42,24 @@ public sealed class BulkTests
         var received = await Task.WhenAll(ReceiveAsync(server), ReceiveAsync(client));
 
         Assert.Equal(await Task.WhenAll(sent), received);
-        Until(() => plane.Www is { Sessions: 0, BytesIn: Size, BytesOut: Size }, "the end of the session");
+        WaitUntil(() => plane.Www is { Sessions: 0, BytesIn: Size, BytesOut: Size }, "the end of the session");
     }
 
     [Fact]
     public async Task Small_messages_between_bulk_arrive_in_order()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
 
         var bulk = RandomNumberGenerator.GetBytes(3_000_000);
         for (var round = 0; round < 5; round++)
         {
-            client.Say("small");
-            server.Hears("small");
-            Task sending = OwnThread.Run(() => client.Send(bulk));
+            client.SendText("small");
+            server.Expect("small");
+            Task sending = DedicatedThread.Run(() => client.Send(bulk));
             var got = new byte[bulk.Length];
             await ReadExactlyAsync(server, got);
             await sending;
@@ -70,30 +70,30 @@ public sealed class BulkTests
     [Fact]
     public async Task Killed_session_with_bytes_in_its_pipe_does_not_pass_them_to_the_next()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         for (var round = 0; round < 3; round++)
         {
             using var client = plane.Connect();
             using var server = Accept(listener);
             server.Blocking = false;
             var junk = new byte[1024 * 1024];
-            Until(() => server.Send(junk, SocketFlags.None, out var error) <= 0 && error == SocketError.WouldBlock, "a full relay");
+            WaitUntil(() => server.Send(junk, SocketFlags.None, out var error) <= 0 && error == SocketError.WouldBlock, "a full relay");
             plane.Plane.KillSessions(new SessionFilter(Backend: "app"));
         }
 
         using var next = plane.Connect();
         using var fresh = Accept(listener);
         var whole = RandomNumberGenerator.GetBytes(2_000_000);
-        Task sending = OwnThread.Run(() => fresh.Send(whole));
+        Task sending = DedicatedThread.Run(() => fresh.Send(whole));
         var got = new byte[whole.Length];
         await ReadExactlyAsync(next, got);
         await sending;
         Assert.Equal(whole, got);
     }
 
-    private static Task<string> SendAsync(Socket socket, int seed) => OwnThread.Run(() =>
+    private static Task<string> SendAsync(Socket socket, int seed) => DedicatedThread.Run(() =>
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var random = new Random(seed);
@@ -112,7 +112,7 @@ public sealed class BulkTests
         return Convert.ToHexString(hash.GetHashAndReset());
     });
 
-    private static Task<string> ReceiveAsync(Socket socket, int pauseEveryBytes = int.MaxValue) => OwnThread.Run(() =>
+    private static Task<string> ReceiveAsync(Socket socket, int pauseEveryBytes = int.MaxValue) => DedicatedThread.Run(() =>
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var chunk = new byte[150_000];
@@ -130,7 +130,7 @@ public sealed class BulkTests
         }
     });
 
-    private static Task ReadExactlyAsync(Socket socket, byte[] into) => OwnThread.Run(() =>
+    private static Task ReadExactlyAsync(Socket socket, byte[] into) => DedicatedThread.Run(() =>
     {
         var got = 0;
         while (got < into.Length)

@@ -2,49 +2,49 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
 public sealed class DataPlaneTests
 {
     [Fact]
-    public void Connections_are_spread_over_the_servers_by_turns()
+    public void Connections_are_balanced_round_robin()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen(), plane.Listen()];
-        plane.Use(listeners);
+        plane.UseServers(listeners);
 
         var clients = Enumerable.Range(0, 9).Select(_ => plane.Connect()).ToList();
-        Until(() => plane.Plane.Read().Servers.Sum(each => each.Sessions) == 9, "nine sessions");
+        WaitUntil(() => plane.Plane.Read().Servers.Sum(each => each.Sessions) == 9, "nine sessions");
 
         Assert.Equal([3, 3, 3], plane.Plane.Read().Servers.Select(each => each.Total));
         clients.ForEach(client => client.Dispose());
     }
 
     [Fact]
-    public void Readings_of_servers_are_the_same_objects_until_one_is_used()
+    public void Server_stats_objects_are_reused_until_a_server_is_used()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         var unused = plane.Plane.Read().Backends.Single().Servers;
         Assert.True(unused == plane.Plane.Read().Backends.Single().Servers);
 
         using var client = plane.Connect();
 
-        Until(() => plane.Plane.Read().Backends.Single().Servers is [{ Total: 1 }], "the session");
+        WaitUntil(() => plane.Plane.Read().Backends.Single().Servers is [{ Total: 1 }], "the session");
     }
 
     [Fact]
-    public void Every_loop_takes_connections()
+    public void Every_loop_accepts_connections()
     {
-        using var plane = new LoopbackPlane(loops: 4);
+        using var plane = new ProxyFixture(loops: 4);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
 
         var clients = Enumerable.Range(0, 200).Select(_ => plane.Connect()).ToList();
-        Until(() => plane.Www.Sessions == 200, "200 sessions");
+        WaitUntil(() => plane.Www.Sessions == 200, "200 sessions");
         var relays = new int[4];
         plane.Plane.OnEveryLoop((loop, i) => relays[i] = loop.TcpSessions.All.Count);
 
@@ -55,63 +55,63 @@ public sealed class DataPlaneTests
     [Fact]
     public void Replaced_pool_takes_new_connections_while_open_ones_keep_their_server()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var before = plane.Listen();
         using var after = plane.Listen();
-        plane.Use(before);
+        plane.UseServers(before);
         using var first = plane.Connect();
         using var firstServer = Accept(before);
 
-        plane.Use(after);
+        plane.UseServers(after);
         using var second = plane.Connect();
         using var secondServer = Accept(after);
-        second.Say("new");
-        secondServer.Hears("new");
-        first.Say("old");
-        firstServer.Hears("old");
+        second.SendText("new");
+        secondServer.Expect("new");
+        first.SendText("old");
+        firstServer.Expect("old");
 
-        plane.Use(Array.Empty<Socket>());
+        plane.UseServers(Array.Empty<Socket>());
         using var third = plane.Connect();
-        third.HearsAReset();
-        first.Say("still");
-        firstServer.Hears("still");
+        third.ExpectReset();
+        first.SendText("still");
+        firstServer.Expect("still");
     }
 
     [Fact]
     public void Killing_the_sessions_of_one_server_leaves_the_others()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen()];
-        plane.Use(listeners);
+        plane.UseServers(listeners);
         using var first = plane.Connect();
         using var firstServer = Accept(listeners[0]);
         using var second = plane.Connect();
         using var secondServer = Accept(listeners[1]);
 
         plane.Plane.KillSessions(new SessionFilter(Backend: "app", Server: "s1"));
-        first.HearsAReset();
-        firstServer.HearsAReset();
-        second.Say("alive");
-        secondServer.Hears("alive");
+        first.ExpectReset();
+        firstServer.ExpectReset();
+        second.SendText("alive");
+        secondServer.Expect("alive");
 
         plane.Plane.KillSessions(new SessionFilter(Backend: "other"));
-        second.Say("alive");
-        secondServer.Hears("alive");
+        second.SendText("alive");
+        secondServer.Expect("alive");
 
         plane.Plane.KillSessions(new SessionFilter(Backend: "app"));
-        second.HearsAReset();
-        Assert.Equal(2, plane.Outcome(SessionOutcome.Killed));
+        second.ExpectReset();
+        Assert.Equal(2, plane.OutcomeCount(SessionOutcome.Killed));
     }
 
     [Fact]
     public void Sessions_are_listed_and_killed_by_number()
     {
-        using var plane = new LoopbackPlane(loops: 3);
+        using var plane = new ProxyFixture(loops: 3);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         var clients = Enumerable.Range(0, 10).Select(_ => plane.Connect()).ToList();
         var servers = Enumerable.Range(0, 10).Select(_ => Accept(listener)).ToList();
-        Until(() => plane.Server("s1").Sessions == 10, "ten sessions");
+        WaitUntil(() => plane.Server("s1").Sessions == 10, "ten sessions");
 
         var sessions = plane.Plane.Sessions(new SessionFilter(Backend: "app", Server: "s1"), 100);
         Assert.Equal(10, sessions.DistinctBy(session => session.Id).Count());
@@ -121,7 +121,7 @@ public sealed class DataPlaneTests
 
         var one = sessions.Single(session => session.Client.Port == PortOf(clients[3]));
         Assert.Equal(1, plane.Plane.KillSessions(new SessionFilter(Id: one.Id)));
-        clients[3].HearsAReset();
+        clients[3].ExpectReset();
         Assert.Equal(9, plane.Plane.Sessions(new SessionFilter(), 100).Length);
         clients.ForEach(client => client.Dispose());
         servers.ForEach(server => server.Dispose());
@@ -130,9 +130,9 @@ public sealed class DataPlaneTests
     [Fact]
     public void Connections_over_the_limit_wait_until_one_ends()
     {
-        using var plane = new LoopbackPlane(loops: 2, maxConnections: 3);
+        using var plane = new ProxyFixture(loops: 2, maxConnections: 3);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         var clients = Enumerable.Range(0, 8).Select(_ => plane.Connect()).ToList();
         var servers = Enumerable.Range(0, 3).Select(_ => Accept(listener)).ToList();
 
@@ -154,56 +154,56 @@ public sealed class DataPlaneTests
     [Fact]
     public void Closed_frontend_keeps_sessions_and_frees_the_port()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
 
         plane.Plane.CloseFrontend("www");
 
         Assert.Equal(SocketError.ConnectionRefused, Assert.Throws<SocketException>(plane.Connect).SocketErrorCode);
-        client.Say("still open");
-        server.Hears("still open");
+        client.SendText("still open");
+        server.Expect("still open");
         plane.Plane.OpenFrontend(plane.Frontend);
         using var again = plane.Connect();
         using var againServer = Accept(listener);
-        Until(() => plane.Www is { Total: 2, Sessions: 2 }, "counters that go on");
+        WaitUntil(() => plane.Www is { Total: 2, Sessions: 2 }, "counters that go on");
     }
 
     [Fact]
     public async Task Queued_connections_are_served_when_a_frontend_closes()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var busy = new ManualResetEventSlim();
         using var holding = new ManualResetEventSlim();
-        var hold = OwnThread.Run(() => plane.Plane.OnEveryLoop((_, _) =>
+        var hold = DedicatedThread.Run(() => plane.Plane.OnEveryLoop((_, _) =>
         {
             holding.Set();
-            busy.Wait(Patience);
+            busy.Wait(TestTimeout);
         }));
-        Assert.True(holding.Wait(Patience));
+        Assert.True(holding.Wait(TestTimeout));
         var clients = Enumerable.Range(0, 20).Select(_ => plane.Connect()).ToList();
-        var close = OwnThread.Run(() => plane.Plane.CloseFrontend("www"));
+        var close = DedicatedThread.Run(() => plane.Plane.CloseFrontend("www"));
         busy.Set();
         await Task.WhenAll(hold, close);
 
         foreach (var client in clients)
         {
             using var server = Accept(listener);
-            server.Say("served");
+            server.SendText("served");
         }
 
-        clients.ForEach(client => client.Hears("served"));
+        clients.ForEach(client => client.Expect("served"));
         clients.ForEach(client => client.Dispose());
     }
 
     [Fact]
-    public void Opening_again_adapts_binds_and_backend()
+    public void Reopening_a_frontend_updates_binds_and_backend()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
         var other = FreePort();
         plane.Plane.ReplacePool(new ServerPool(
@@ -215,23 +215,23 @@ public sealed class DataPlaneTests
         using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
         client.Connect(other);
         using var server = Accept(listener);
-        server.Say("moved");
-        client.Hears("moved");
+        server.SendText("moved");
+        client.Expect("moved");
     }
 
     [Fact]
     public void Disposing_resets_sessions_and_closes_listeners()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
 
         plane.Plane.Dispose();
 
-        client.HearsAReset();
-        server.HearsAReset();
+        client.ExpectReset();
+        server.ExpectReset();
         Assert.Throws<SocketException>(plane.Connect);
         Assert.Equal(0, plane.Www.Sessions);
         Assert.Throws<ObjectDisposedException>(() => plane.Plane.OpenFrontend(plane.Frontend));

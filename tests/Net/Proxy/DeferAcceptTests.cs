@@ -1,45 +1,45 @@
 using System.Net.Sockets;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>Frontends that leave connections with the kernel until the client has spoken.</summary>
+/// <summary>Tests frontends that leave a connection in the kernel until the client sends data.</summary>
 public sealed class DeferAcceptTests
 {
     [Fact]
-    public void Client_is_taken_when_it_speaks_and_a_silent_one_after_a_while()
+    public void Client_is_accepted_on_first_data_and_a_silent_one_after_a_delay()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         plane.Plane.CloseFrontend("www");
         plane.Plane.OpenFrontend(plane.Frontend with { DeferAccept = true });
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
 
         using var silent = plane.Connect();
         using var client = plane.Connect();
-        client.Say("now");
+        client.SendText("now");
         using var server = Accept(listener);
-        server.Hears("now");
+        server.Expect("now");
         Assert.Equal(1, plane.Www.Total);
 
         using var late = Accept(listener);
-        late.Say("well?");
-        silent.Hears("well?");
+        late.SendText("well?");
+        silent.Expect("well?");
     }
 
-    // A reload may change it for a port that stays open; both ways.
+    // A reload can turn the setting on or off for a port that stays open.
     [Fact]
-    public void Open_frontend_follows_its_settings()
+    public void Setting_can_change_on_an_open_frontend()
     {
-        using var plane = new LoopbackPlane(loops: 2);
+        using var plane = new ProxyFixture(loops: 2);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         plane.Plane.OpenFrontend(plane.Frontend with { DeferAccept = true });
         using var silent = plane.Connect();
         using var client = plane.Connect();
-        client.Say("now");
+        client.SendText("now");
         using var server = Accept(listener);
-        server.Hears("now");
+        server.Expect("now");
         Assert.Equal(1, plane.Www.Total);
 
         plane.Plane.OpenFrontend(plane.Frontend);
@@ -47,10 +47,10 @@ public sealed class DeferAcceptTests
         {
             using var other = plane.Connect();
             using var first = Accept(listener);
-            first.Say("220 ready");
-            // The one from before may come first.
+            first.SendText("220 ready");
+            // The earlier silent client may be accepted first.
             if (other.Poll(TimeSpan.FromSeconds(1), SelectMode.SelectRead))
-                other.Hears("220 ready");
+                other.Expect("220 ready");
         }
     }
 }

@@ -4,7 +4,7 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>The file of a session log, while others move, truncate and rotate it.</summary>
+/// <summary>Tests the session log file while other programs move, truncate and rotate it.</summary>
 public sealed class FileSinkTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hatest-log-").FullName;
@@ -16,7 +16,7 @@ public sealed class FileSinkTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void File_that_is_made_is_for_its_owner_and_readers_of_its_group()
+    public void New_file_allows_only_owner_access_and_group_read()
     {
         using var sink = new FileSink(LogFile);
         Assert.Equal(
@@ -53,7 +53,7 @@ public sealed class FileSinkTests : IDisposable
     }
 
     [Fact]
-    public void Truncated_file_begins_anew_without_a_hole()
+    public void Truncated_file_is_written_from_the_start_without_a_hole()
     {
         using var sink = new FileSink(LogFile);
         Write(sink, "a line of some length");
@@ -65,7 +65,7 @@ public sealed class FileSinkTests : IDisposable
     }
 
     [Fact]
-    public void File_that_cannot_be_reopened_is_told_and_the_old_one_goes_on()
+    public void Failed_reopen_throws_and_keeps_the_old_file()
     {
         var folder = Path.Combine(_folder, "gone");
         var moved = Path.Combine(_folder, "moved");
@@ -80,18 +80,18 @@ public sealed class FileSinkTests : IDisposable
     }
 
     [Fact]
-    public void Log_without_traffic_lets_go_of_the_renamed_file()
+    public void Idle_log_closes_the_renamed_file()
     {
         using var log = new SessionLog(new FileSink(LogFile));
         File.Move(LogFile, Old);
 
         log.Reopen();
 
-        Assert.True(SpinWait.SpinUntil(() => !IsOpen(Old), LoopbackPlane.Patience), "the renamed file stays open");
+        Assert.True(SpinWait.SpinUntil(() => !IsOpen(Old), ProxyFixture.TestTimeout), "the renamed file stays open");
         Assert.True(IsOpen(LogFile));
     }
 
-    // The real logrotate(8), in both of its ways.
+    // Uses the real logrotate(8), in both modes.
     [SkippableTheory]
     [InlineData("copytruncate")]
     [InlineData("nocopytruncate")]
@@ -143,8 +143,8 @@ public sealed class FileSinkTests : IDisposable
             RedirectStandardError = true,
         };
         using var logrotate = Process.Start(start)!;
-        var said = logrotate.StandardError.ReadToEnd();
+        var errors = logrotate.StandardError.ReadToEnd();
         logrotate.WaitForExit();
-        Assert.True(logrotate.ExitCode == 0, said);
+        Assert.True(logrotate.ExitCode == 0, errors);
     }
 }

@@ -4,7 +4,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>A server whose queue of connections is full: the kernel ignores the handshakes of others.</summary>
+/// <summary>A server with a full accept queue, so the kernel ignores further handshakes.</summary>
 internal sealed class FullServer : IDisposable
 {
     private readonly Socket _holder = new(SocketType.Stream, ProtocolType.Tcp);

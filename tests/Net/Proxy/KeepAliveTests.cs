@@ -2,38 +2,38 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>Silent connections that the kernel looks after, by the timers that it shows in /proc/net/tcp.</summary>
+/// <summary>Tests TCP keepalive on idle connections, using the timers shown in /proc/net/tcp.</summary>
 public sealed class KeepAliveTests
 {
-    // proc_net_tcp.rst: kind 2 is another timer, which of an established connection at rest is the one of SO_KEEPALIVE.
+    // proc_net_tcp.rst: type 2 is "another timer". On an idle established connection that is the SO_KEEPALIVE timer.
     private const string KeepAliveTimer = "02";
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Both_sides_of_a_session_are_looked_after_where_it_is_wanted(bool isWanted)
+    public void Keepalive_setting_applies_to_both_sides_of_a_session(bool isEnabled)
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         plane.Plane.CloseFrontend("www");
-        plane.Plane.OpenFrontend(plane.Frontend with { KeepsAlive = isWanted });
+        plane.Plane.OpenFrontend(plane.Frontend with { TcpKeepAlive = isEnabled });
         using var listener = plane.Listen();
-        plane.Plane.ReplacePool(Pool(0, listener) with { Balancing = new BalanceSettings { KeepsAlive = isWanted } });
+        plane.Plane.ReplacePool(Pool(0, listener) with { Balancing = new BalanceSettings { TcpKeepAlive = isEnabled } });
         using var client = plane.Connect();
-        client.Say("now");
+        client.SendText("now");
         using var server = Accept(listener);
-        server.Hears("now");
-        server.Say("then");
-        client.Hears("then");
+        server.Expect("now");
+        server.SendText("then");
+        client.Expect("then");
 
-        Assert.True(SpinWait.SpinUntil(() => IsLookedAfter(client) == isWanted && IsLookedAfter(server) == isWanted, Patience));
+        Assert.True(SpinWait.SpinUntil(() => HasKeepAliveTimer(client) == isEnabled && HasKeepAliveTimer(server) == isEnabled, TestTimeout));
     }
 
     /// <summary>Whether the proxy's end of a connection has the timer.</summary>
-    private static bool IsLookedAfter(Socket other)
+    private static bool HasKeepAliveTimer(Socket other)
     {
         var (own, peer) = (Shown(other.RemoteEndPoint!), Shown(other.LocalEndPoint!));
         var line = File.ReadLines("/proc/net/tcp").Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).FirstOrDefault(words => words[1] == own && words[2] == peer);

@@ -7,12 +7,12 @@ namespace HaActors.Net.Tests.Proxy;
 public sealed class KernelBansTests
 {
     [Fact]
-    public void Kernel_hears_of_new_ends_and_of_nobody_who_is_allowed()
+    public void Script_updates_ban_timeouts_and_omits_allowed_clients()
     {
         var guard = new ClientGuard();
-        guard.Use(new ClientLists([IPNetwork.Parse("10.0.0.0/8")], []));
+        guard.ApplyLists(new ClientLists([IPNetwork.Parse("10.0.0.0/8")], []));
 
-        var script = KernelBans.Elements(
+        var script = KernelBans.ElementsScript(
             [(IPNetwork.Parse("192.0.2.1/32"), 61_000), (IPNetwork.Parse("2001:db8::/64"), 0), (IPNetwork.Parse("10.0.0.1/32"), 61_000)], nowUnixMs: 1000, guard);
 
         Assert.Equal(
@@ -30,22 +30,22 @@ public sealed class KernelBansTests
     }
 
     [Fact]
-    public void Kernel_hears_of_bans_again_when_others_are_allowed()
+    public void Allow_list_change_republishes_bans()
     {
         var guard = new ClientGuard();
         var (network, end) = (IPNetwork.Parse("192.0.2.1/32"), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds());
         guard.Bans.Set(network, end);
-        var heard = new List<(IPNetwork, long)>();
-        guard.Bans.Changed += (changed, until) => heard.Add((changed, until));
+        var changes = new List<(IPNetwork, long)>();
+        guard.Bans.Changed += (changed, until) => changes.Add((changed, until));
 
-        guard.Use(new ClientLists([network], []));
+        guard.ApplyLists(new ClientLists([network], []));
 
-        Assert.Equal((network, end), Assert.Single(heard));
-        Assert.DoesNotContain("timeout", KernelBans.Elements(heard, 0, guard));
+        Assert.Equal((network, end), Assert.Single(changes));
+        Assert.DoesNotContain("timeout", KernelBans.ElementsScript(changes, 0, guard));
     }
 
     [Fact]
-    public void Bans_are_listed_as_they_were_said()
+    public void Bans_are_listed_as_they_were_set()
     {
         var bans = new BanTable();
         var end = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds();

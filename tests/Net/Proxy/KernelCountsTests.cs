@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Proxy;
 public sealed class KernelCountsTests
 {
     [Fact]
-    public void Values_stand_below_their_names()
+    public void Values_are_parsed_by_column_name()
     {
         string[] lines = ["TcpExt: SyncookiesSent TCPReqQFullDoCookies TCPReqQFullDrop TCPRetransFail", "TcpExt: 1 2 3 4", "IpExt: InNoRoutes", "IpExt: 5"];
 
@@ -17,7 +17,7 @@ public sealed class KernelCountsTests
     }
 
     [Fact]
-    public void Clients_beyond_the_half_open_ones_that_a_socket_may_have_are_counted()
+    public void SYN_queue_overflows_are_counted()
     {
         const int tcp = 6, deferAccept = 9;     // SOL_TCP, TCP_DEFER_ACCEPT
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -26,12 +26,12 @@ public sealed class KernelCountsTests
         listener.Listen(1);
         var before = KernelCounts.Read();
 
-        // For the kernel they stay half-open until they say something.
+        // The kernel keeps these connections half-open until they send data.
         var clients = Enumerable.Range(0, 4).Select(_ => new Socket(SocketType.Stream, ProtocolType.Tcp) { Blocking = false }).ToList();
         foreach (var client in clients)
             Assert.Throws<SocketException>(() => client.Connect(listener.LocalEndPoint!));
 
-        LoopbackPlane.Until(() => KernelCounts.Read().Since(before) is { Cookies: > 0 } or { Drops: > 0 }, "the kernel to count them");
+        ProxyFixture.WaitUntil(() => KernelCounts.Read().Since(before) is { Cookies: > 0 } or { Drops: > 0 }, "the kernel to count them");
         clients.ForEach(client => client.Dispose());
     }
 }

@@ -160,10 +160,10 @@ public sealed class LimitCountersTests
     public void Counts_of_a_limit_with_another_period_are_not_merged()
     {
         var (here, same, other) = (new ClientGuard(), new ClientGuard(), new ClientGuard());
-        here.Renew("www", [Rate with { Period = TimeSpan.FromMinutes(30) }]).Single()
+        here.UpdateLimits("www", [Rate with { Period = TimeSpan.FromMinutes(30) }]).Single()
             .Count(new LimitSource(Client, 0), Environment.TickCount64, 1);
-        same.Renew("www", [Rate with { Period = TimeSpan.FromMinutes(30), Most = 100 }]);
-        other.Renew("www", [Rate with { Period = TimeSpan.FromHours(1) }]);
+        same.UpdateLimits("www", [Rate with { Period = TimeSpan.FromMinutes(30), Max = 100 }]);
+        other.UpdateLimits("www", [Rate with { Period = TimeSpan.FromHours(1) }]);
 
         var batch = Assert.Single(here.TakeChangedCounts());
 
@@ -174,11 +174,11 @@ public sealed class LimitCountersTests
     public void Rates_survive_a_reload_that_changes_the_size()
     {
         var (guard, limit, source) = (new ClientGuard(), Rate with { Period = TimeSpan.FromHours(1) }, new LimitSource(Client, 0));
-        guard.Renew("www", [limit]).Single().Count(source, Environment.TickCount64, 4);
+        guard.UpdateLimits("www", [limit]).Single().Count(source, Environment.TickCount64, 4);
 
-        var resized = guard.Renew("www", [limit with { Size = 100_000 }]).Single();
+        var resized = guard.UpdateLimits("www", [limit with { Size = 100_000 }]).Single();
 
-        Assert.True(resized.IsOver(source, Environment.TickCount64));
+        Assert.True(resized.IsExceeded(source, Environment.TickCount64));
     }
 
     [Fact]
@@ -189,7 +189,7 @@ public sealed class LimitCountersTests
         Merge(here, there.TakeChanges(() => Start), Start);
         var next = 0u;
 
-        Allocations.AreNone(() =>
+        Allocations.AssertNone(() =>
         {
             for (var end = next + 1000; next < end; next++)
             {

@@ -4,7 +4,7 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>Which clients a limit counts, and bans, as one.</summary>
+/// <summary>Tests which clients a limit counts and bans as one source.</summary>
 public sealed class LimitSourceTests
 {
     [Theory]

@@ -2,11 +2,11 @@ using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Net.Tests.Proxy.Http;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>What becomes of clients that do more than the limits of a frontend allow.</summary>
+/// <summary>Tests how clients that exceed a frontend's limits are handled.</summary>
 public sealed class LimitTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
@@ -20,64 +20,64 @@ public sealed class LimitTests
     public void Client_that_connects_too_often_is_reset(bool isHttp)
     {
         using var plane = With(isHttp, new LimitSettings("l", Source, LimitCount.Connections, 2, Hour, Reject));
-        plane.Use(plane.Listen());
+        plane.UseServers(plane.Listen());
         for (var i = 0; i < 2; i++)
             plane.Connect().Dispose();
-        Until(() => plane.Www.Total == 2, "two to have come");
+        WaitUntil(() => plane.Www.Total == 2, "two to have come");
 
         using var third = plane.Connect();
 
-        third.HearsAReset();
-        Until(() => plane.Www.Denied == 1, "the count");
+        third.ExpectReset();
+        WaitUntil(() => plane.Www.Denied == 1, "the count");
         Assert.Equal(1, plane.Plane.Guard.Read().Single().Refused);
     }
 
     [Fact]
-    public void Client_with_too_many_open_connections_may_come_back_after_one()
+    public void Client_over_the_connection_limit_is_accepted_after_one_closes()
     {
         using var plane = With(false, new LimitSettings("l", Source, LimitCount.OpenConnections, 2, default, Reject));
         using var listener = plane.Listen();
-        TwoAtATime.Pass(plane, listener, "hello");
+        TwoConnectionLimit.AssertEnforced(plane, listener, "hello");
     }
 
     [Fact]
-    public void Limits_of_a_frontend_that_is_gone_are_forgotten()
+    public void Limits_of_a_removed_frontend_are_dropped()
     {
         using var plane = With(false, new LimitSettings("l", Source, LimitCount.OpenConnections, 2, default, Reject));
-        plane.Plane.Guard.Keep([plane.Frontend.Name]);
+        plane.Plane.Guard.RetainFrontends([plane.Frontend.Name]);
         Assert.Single(plane.Plane.Guard.Read());
 
-        plane.Plane.Guard.Keep([]);
+        plane.Plane.Guard.RetainFrontends([]);
 
         Assert.Empty(plane.Plane.Guard.Read());
     }
 
     [Fact]
-    public void Request_above_the_limit_is_denied_and_told_when_to_come_again()
+    public void Request_above_the_limit_is_denied_with_Retry_After()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.Requests, 1, TimeSpan.FromSeconds(90), Deny));
-        plane.Serve();
+        plane.CompleteRequest();
         using var client = plane.Connect();
 
-        client.Say(HttpPlane.Get);
+        client.SendText(HttpProxyFixture.Get);
 
-        var answer = client.HearsAll();
-        Assert.StartsWith("HTTP/1.1 429 Too Many Requests\r\nRetry-After: 90\r\nContent-Length: ", answer);
-        Assert.Contains(" 429 ", plane.EndsWith(SessionOutcome.BadRequest, "PR"));
+        var response = client.ReceiveToEnd();
+        Assert.StartsWith("HTTP/1.1 429 Too Many Requests\r\nRetry-After: 90\r\nContent-Length: ", response);
+        Assert.Contains(" 429 ", plane.AssertOutcome(SessionOutcome.BadRequest, "PR"));
     }
 
     [Fact]
-    public void Connection_above_the_limit_is_denied_as_answer_to_its_request()
+    public void Connection_above_the_limit_gets_429_for_its_request()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.OpenConnections, 1, default, Deny));
-        (var first, var server) = plane.Serve();
+        (var first, var server) = plane.CompleteRequest();
         using var second = plane.Connect();
 
-        second.Say(HttpPlane.Get);
+        second.SendText(HttpProxyFixture.Get);
 
-        Assert.StartsWith("HTTP/1.1 429 ", second.HearsAll());
-        first.Say(HttpPlane.Get);
-        server.Hears(HttpPlane.Get);
+        Assert.StartsWith("HTTP/1.1 429 ", second.ReceiveToEnd());
+        first.SendText(HttpProxyFixture.Get);
+        server.Expect(HttpProxyFixture.Get);
     }
 
     [Fact]
@@ -86,129 +86,129 @@ public sealed class LimitTests
         using var plane = WithHttp(new LimitSettings("l", new LimitKey(StickKey.Header, "X-Key"), LimitCount.Requests, 1, Hour, Deny));
         string Get(string key) => $"GET / HTTP/1.1\r\nHost: a\r\nX-Key: {key}\r\n\r\n";
         foreach (var key in new[] { "ann-secret", "bob" })
-            plane.Ask(Get(key));
+            plane.StartRequest(Get(key));
 
         using var client = plane.Connect();
-        client.Say(Get("ann-secret"));
+        client.SendText(Get("ann-secret"));
 
-        Assert.StartsWith("HTTP/1.1 429 ", client.HearsAll());
+        Assert.StartsWith("HTTP/1.1 429 ", client.ReceiveToEnd());
         Assert.Equal("X-Key ann-secr…", Assert.Single(plane.Plane.Guard.TakeHits(10)).Source);
     }
 
     [Fact]
-    public void Client_does_not_get_around_a_limit_by_what_it_says_before_a_proxy()
+    public void Forged_X_Forwarded_For_prefix_does_not_bypass_a_limit()
     {
         using var plane = WithHttp(new LimitSettings("l", new LimitKey(StickKey.Header, "X-Forwarded-For"), LimitCount.Requests, 1, Hour, Deny));
-        string Get(string invention) => $"GET / HTTP/1.1\r\nHost: a\r\nX-Forwarded-For: {invention}, 192.0.2.9\r\n\r\n";
-        plane.Ask(Get("10.0.0.1"));
+        string Get(string forged) => $"GET / HTTP/1.1\r\nHost: a\r\nX-Forwarded-For: {forged}, 192.0.2.9\r\n\r\n";
+        plane.StartRequest(Get("10.0.0.1"));
 
         using var client = plane.Connect();
-        client.Say(Get("10.0.0.2"));
+        client.SendText(Get("10.0.0.2"));
 
-        Assert.StartsWith("HTTP/1.1 429 ", client.HearsAll());
+        Assert.StartsWith("HTTP/1.1 429 ", client.ReceiveToEnd());
     }
 
     [Fact]
-    public void Errors_count_and_refusals_of_ours_do_not()
+    public void Error_responses_count_but_limit_denials_do_not()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.Errors, 0, Hour, Deny));
-        (var client, var server) = plane.Ask();
-        server.Say("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
-        client.Hears("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
-        plane.Line();
+        (var client, var server) = plane.StartRequest();
+        server.SendText("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
+        client.Expect("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n");
+        plane.NextLogLine();
         for (var i = 0; i < 3; i++)
         {
             using var again = plane.Connect();
-            again.Say(HttpPlane.Get);
-            Assert.StartsWith("HTTP/1.1 429 ", again.HearsAll());
+            again.SendText(HttpProxyFixture.Get);
+            Assert.StartsWith("HTTP/1.1 429 ", again.ReceiveToEnd());
         }
 
-        // One error is all there is.
+        // Only one error has been counted.
         plane.Plane.OpenFrontend(plane.Frontend with { Limits = [new LimitSettings("l", Source, LimitCount.Errors, 1, Hour, Deny)] });
         using var last = plane.Connect();
-        last.Say(HttpPlane.Get);
-        server.Hears(HttpPlane.Get);
+        last.SendText(HttpProxyFixture.Get);
+        server.Expect(HttpProxyFixture.Get);
     }
 
     [Fact]
-    public void Client_that_took_too_many_bytes_is_turned_away()
+    public void Client_over_the_download_limit_is_rejected()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.BytesOut, 10, Hour, Reject));
-        plane.Serve();
+        plane.CompleteRequest();
 
         using var client = plane.Connect();
 
-        client.HearsAReset();
+        client.ExpectReset();
     }
 
     [Fact]
-    public void Held_request_is_refused_at_last_and_its_server_never_asked()
+    public void Tarpitted_request_is_denied_after_the_delay_and_reaches_no_server()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.Requests, 0, Hour, new LimitAction.Tarpit(TimeSpan.FromMilliseconds(300))));
         using var client = plane.Connect();
         var began = TimeProvider.System.GetTimestamp();
 
-        client.Say(HttpPlane.Get);
+        client.SendText(HttpProxyFixture.Get);
 
-        Assert.StartsWith("HTTP/1.1 429 ", client.HearsAll());
+        Assert.StartsWith("HTTP/1.1 429 ", client.ReceiveToEnd());
         Assert.True(TimeProvider.System.GetElapsedTime(began) > TimeSpan.FromMilliseconds(250), "it did not wait");
         Assert.False(plane.Listeners[0].Poll(0, System.Net.Sockets.SelectMode.SelectRead));
     }
 
     [Fact]
-    public void Held_client_that_leaves_gives_its_place_back()
+    public void Tarpitted_client_that_disconnects_releases_its_slot()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.Requests, 0, Hour, new LimitAction.Tarpit(TimeSpan.FromMinutes(1))));
         var client = plane.Connect();
-        client.Say(HttpPlane.Get);
-        Until(() => plane.Plane.Guard.Read().Single().Refused == 1, "the refusal");
+        client.SendText(HttpProxyFixture.Get);
+        WaitUntil(() => plane.Plane.Guard.Read().Single().Refused == 1, "the refusal");
 
         client.Dispose();
 
-        Until(() => plane.Www.Sessions == 0, "the end");
+        WaitUntil(() => plane.Www.Sessions == 0, "the end");
     }
 
     [Fact]
-    public void Held_connection_is_reset_at_last()
+    public void Tarpitted_connection_is_reset_after_the_delay()
     {
         using var plane = With(false, new LimitSettings("l", Source, LimitCount.Connections, 0, Hour, new LimitAction.Tarpit(TimeSpan.FromMilliseconds(300))));
-        plane.Use(plane.Listen());
+        plane.UseServers(plane.Listen());
         var began = TimeProvider.System.GetTimestamp();
         using var client = plane.Connect();
 
-        client.HearsAReset();
+        client.ExpectReset();
 
         Assert.True(TimeProvider.System.GetElapsedTime(began) > TimeSpan.FromMilliseconds(250), "it did not wait");
     }
 
     [Fact]
-    public void Nobody_is_held_once_half_of_the_places_are_taken()
+    public void Tarpit_is_skipped_once_half_of_the_slots_are_in_use()
     {
-        using var plane = new LoopbackPlane(loops: 1, maxConnections: 2);
+        using var plane = new ProxyFixture(loops: 1, maxConnections: 2);
         plane.Plane.OpenFrontend(plane.Frontend with
         {
             Limits = [new LimitSettings("l", Source, LimitCount.Connections, 0, Hour, new LimitAction.Tarpit(TimeSpan.FromMinutes(1)))],
         });
         using var held = plane.Connect();
-        Until(() => plane.Www.Sessions == 1, "the first to be held");
+        WaitUntil(() => plane.Www.Sessions == 1, "the first to be held");
 
         using var next = plane.Connect();
 
-        next.HearsAReset();
-        Until(() => plane.Www.Sessions == 1, "the other to be gone");
+        next.ExpectReset();
+        WaitUntil(() => plane.Www.Sessions == 1, "the other to be gone");
     }
 
     [Fact]
-    public void Limit_that_only_logs_lets_all_pass_and_tells_once()
+    public void Log_only_limit_allows_all_requests_and_reports_once()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.Requests, 0, Hour, new LimitAction.Log()));
-        (var client, var server) = plane.Serve();
+        (var client, var server) = plane.CompleteRequest();
         for (var i = 0; i < 3; i++)
         {
-            client.Say(HttpPlane.Get);
-            server.Hears(HttpPlane.Get);
-            server.Say(HttpPlane.Ok);
-            client.Hears(HttpPlane.Ok);
+            client.SendText(HttpProxyFixture.Get);
+            server.Expect(HttpProxyFixture.Get);
+            server.SendText(HttpProxyFixture.Ok);
+            client.Expect(HttpProxyFixture.Ok);
         }
 
         var hit = Assert.Single(plane.Plane.Guard.TakeHits(10));
@@ -217,31 +217,31 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public void Limit_with_a_condition_is_about_what_holds_it_alone()
+    public void Conditional_limit_applies_only_to_matching_requests()
     {
         var login = new HttpCondition.Text(HttpSubject.Path, "", HttpMatch.Exact, ["/login"], false);
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.Requests, 0, Hour, Deny) { When = login });
-        plane.Serve();
+        plane.CompleteRequest();
         using var client = plane.Connect();
 
-        client.Say("GET /login HTTP/1.1\r\nHost: a\r\n\r\n");
+        client.SendText("GET /login HTTP/1.1\r\nHost: a\r\n\r\n");
 
-        Assert.StartsWith("HTTP/1.1 429 ", client.HearsAll());
+        Assert.StartsWith("HTTP/1.1 429 ", client.ReceiveToEnd());
     }
 
     [Fact]
-    public void Reload_keeps_what_was_counted()
+    public void Reload_keeps_the_counts()
     {
         var limit = new LimitSettings("l", Source, LimitCount.Connections, 2, Hour, Reject);
         using var plane = With(false, limit);
-        plane.Use(plane.Listen());
+        plane.UseServers(plane.Listen());
         plane.Connect().Dispose();
-        Until(() => plane.Www.Total == 1, "the first");
+        WaitUntil(() => plane.Www.Total == 1, "the first");
 
-        plane.Plane.OpenFrontend(plane.Frontend with { Limits = [limit with { Most = 1 }] });
+        plane.Plane.OpenFrontend(plane.Frontend with { Limits = [limit with { Max = 1 }] });
 
         using var second = plane.Connect();
-        second.HearsAReset();
+        second.ExpectReset();
     }
 
     [Fact]
@@ -249,16 +249,16 @@ public sealed class LimitTests
     {
         using var plane = With(false);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         plane.Plane.Guard.Bans.Set(IPNetwork.Parse("127.0.0.0/24"), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds());
         using (var banned = plane.Connect())
-            banned.HearsAReset();
+            banned.ExpectReset();
 
         plane.Plane.Guard.Bans.Set(IPNetwork.Parse("127.0.0.0/24"), 0);
 
         using var client = plane.Connect();
-        client.Say("hello");
-        Accept(listener).Hears("hello");
+        client.SendText("hello");
+        Accept(listener).Expect("hello");
     }
 
     [Fact]
@@ -266,50 +266,50 @@ public sealed class LimitTests
     {
         using var plane = With(false, new LimitSettings("l", Source, LimitCount.Connections, 0, Hour, Reject));
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         plane.Plane.Guard.Bans.Set(IPNetwork.Parse("127.0.0.1/32"), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds());
-        plane.Plane.Guard.Use(new ClientLists([IPNetwork.Parse("127.0.0.0/8")], [IPNetwork.Parse("127.0.0.1/32")]));
+        plane.Plane.Guard.ApplyLists(new ClientLists([IPNetwork.Parse("127.0.0.0/8")], [IPNetwork.Parse("127.0.0.1/32")]));
         using (var client = plane.Connect())
         {
-            client.Say("hello");
-            Accept(listener).Hears("hello");
+            client.SendText("hello");
+            Accept(listener).Expect("hello");
         }
 
-        plane.Plane.Guard.Use(new ClientLists([], [IPNetwork.Parse("127.0.0.1/32")]));
+        plane.Plane.Guard.ApplyLists(new ClientLists([], [IPNetwork.Parse("127.0.0.1/32")]));
         plane.Plane.Guard.Bans.Set(IPNetwork.Parse("127.0.0.1/32"), 0);
 
         using var banned = plane.Connect();
-        banned.HearsAReset();
+        banned.ExpectReset();
     }
 
     [Fact]
-    public void Client_that_speaks_before_its_greeting_is_reset_and_who_waits_is_served()
+    public void Greeting_delay_resets_early_senders_and_serves_waiting_clients()
     {
         using var plane = With(false);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         plane.Plane.OpenFrontend(plane.Frontend with { GreetingDelay = TimeSpan.FromMilliseconds(500) });
-        using var calm = plane.Connect();
-        using var hasty = plane.Connect();
-        hasty.Say("EHLO junk");
+        using var waiting = plane.Connect();
+        using var early = plane.Connect();
+        early.SendText("EHLO junk");
 
-        hasty.HearsAReset();
-        Accept(listener).Say("220 ready");
+        early.ExpectReset();
+        Accept(listener).SendText("220 ready");
 
-        calm.Hears("220 ready");
+        waiting.Expect("220 ready");
         Assert.Equal(1, plane.Www.Denied);
     }
 
-    private static LoopbackPlane With(bool isHttp, params LimitSettings[] limits)
+    private static ProxyFixture With(bool isHttp, params LimitSettings[] limits)
     {
-        var plane = new LoopbackPlane(loops: 1, http: isHttp ? new HttpSettings() : null);
+        var plane = new ProxyFixture(loops: 1, http: isHttp ? new HttpSettings() : null);
         plane.Plane.OpenFrontend(plane.Frontend with { Limits = [.. limits] });
         return plane;
     }
 
-    private static HttpPlane WithHttp(params LimitSettings[] limits)
+    private static HttpProxyFixture WithHttp(params LimitSettings[] limits)
     {
-        var plane = new HttpPlane();
+        var plane = new HttpProxyFixture();
         plane.Plane.OpenFrontend(plane.Frontend with { Limits = [.. limits] });
         return plane;
     }

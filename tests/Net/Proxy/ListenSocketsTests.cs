@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
@@ -25,7 +25,7 @@ public sealed class ListenSocketsTests
     [Fact]
     public void Port_that_another_process_would_share_is_reported_as_in_use()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var second = new DataPlane(1);
 
         AssertInUse(second, plane.Endpoint);
@@ -47,7 +47,7 @@ public sealed class ListenSocketsTests
     [Fact]
     public void Failed_frontend_leaves_none_of_its_endpoints_open()
     {
-        using var taken = new LoopbackPlane();
+        using var taken = new ProxyFixture();
         using var plane = new DataPlane(2);
         var free = FreePort();
 
@@ -81,10 +81,10 @@ public sealed class ListenSocketsTests
         {
             using var client = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             client.Connect(address, port);
-            client.HearsAReset();
+            client.ExpectReset();
         }
 
-        Until(() => plane.Read().Frontends.Single().Refused == 2, "both connections");
+        WaitUntil(() => plane.Read().Frontends.Single().Refused == 2, "both connections");
     }
 
     private static FrontendSettings Frontend(params IPEndPoint[] binds) => new("www", [.. binds], "app", 100, Timeouts);

@@ -5,7 +5,7 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>Where the lines of a log go.</summary>
+/// <summary>Tests the destinations of log lines.</summary>
 public sealed class LogSinkTests
 {
     [Fact]
@@ -69,7 +69,7 @@ public sealed class LogSinkTests
         Assert.Equal(1, sink.Write("lost"u8) + sink.Flush());
     }
 
-    // No socket can be made for it, as for any when the process has no descriptors left.
+    // Socket creation fails for this endpoint, as it does when the process is out of descriptors.
     private sealed class Unsupported : EndPoint
     {
         public override AddressFamily AddressFamily => AddressFamily.AppleTalk;

@@ -7,9 +7,9 @@ namespace HaActors.Net.Tests.Proxy;
 public sealed class LoopMemoryTests
 {
     [Fact]
-    public void Sessions_hold_so_many_pipes_and_no_more()
+    public void Rented_pipes_are_limited_to_the_maximum()
     {
-        using var memory = new LoopMemory(mostPipes: 3, NodeSettings.LeastBufferSize);
+        using var memory = new LoopMemory(maxPipes: 3, NodeSettings.MinBufferSize);
         Pipe?[] held = [.. Enumerable.Range(0, 3).Select(_ => memory.RentPipe())];
         Assert.DoesNotContain(null, held);
 

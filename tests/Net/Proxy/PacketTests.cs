@@ -1,40 +1,43 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Tests.Proxy.Http;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>How many packets a session takes: on new connections they are most of its cost. A slow moment may add one, so each is tried some times.</summary>
+/// <summary>
+/// Counts the packets of a session, which are most of the cost of a new connection. A delay can add a packet, so each test takes the best
+/// of several attempts.
+/// </summary>
 public sealed class PacketTests
 {
-    private const int Tries = 10;
+    private const int Attempts = 10;
     private const int LevelTcp = 6;             // SOL_TCP, include/linux/socket.h
     private const int Cork = 3;                 // TCP_CORK, include/uapi/linux/tcp.h
     private const int Info = 11;                // TCP_INFO
     private const int PacketsInOffset = 140;    // struct tcp_info, tcpi_segs_in
 
-    // What the kernel holds back for want of an acknowledgement leaves after 40 ms.
-    private static readonly TimeSpan Held = TimeSpan.FromMilliseconds(30);
+    // Data that the kernel holds back while it waits for an ACK is sent after 40 ms.
+    private static readonly TimeSpan DelayedAckThreshold = TimeSpan.FromMilliseconds(30);
 
     [Fact]
-    public void Last_bytes_of_a_server_and_its_end_reach_the_client_in_one_packet()
+    public void Last_server_bytes_and_FIN_reach_the_client_in_one_packet()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
 
-        // Acceptance, acknowledgement of the question, answer with end.
-        Assert.Equal(3, LeastPacketsToClient(plane.Connect, listener, "question", "answer"));
+        // SYN-ACK, the ACK of the request, and the response with FIN.
+        Assert.Equal(3, MinPacketsToClient(plane.Connect, listener, "question", "answer"));
     }
 
     [Fact]
-    public void Answer_and_the_end_of_its_connection_reach_the_client_in_one_packet()
+    public void Response_and_FIN_reach_the_client_in_one_packet()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
 
-        // Acceptance, answer with end; the answer acknowledges the request.
-        Assert.Equal(2, LeastPacketsToClient(
+        // SYN-ACK and the response with FIN. The response also acknowledges the request.
+        Assert.Equal(2, MinPacketsToClient(
             plane.Connect, plane.Listeners[0],
             "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n",
             "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"));
@@ -43,42 +46,42 @@ public sealed class PacketTests
     [Fact]
     public void Bytes_of_a_client_complete_the_handshake_with_the_server()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
-        plane.Use(listener);
-        // Sees no client before its first bytes are there.
+        plane.UseServers(listener);
+        // This frontend does not see a client until its first bytes have arrived.
         var deferred = FreePort();
         plane.Plane.OpenFrontend(plane.Frontend with { Name = "deferred", Binds = [deferred], DeferAccept = true });
 
-        var least = int.MaxValue;
-        for (var i = 0; i < Tries; i++)
+        var min = int.MaxValue;
+        for (var i = 0; i < Attempts; i++)
         {
             using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
             client.Connect(deferred);
-            client.Say("question");
+            client.SendText("question");
             using var server = Accept(listener);
-            server.Hears("question");
-            least = Math.Min(least, PacketsIn(server));
+            server.Expect("question");
+            min = Math.Min(min, PacketsIn(server));
         }
 
-        // Its request for a connection and the question.
-        Assert.Equal(2, least);
+        // The SYN and the request.
+        Assert.Equal(2, min);
     }
 
     [Fact]
     public void Server_that_speaks_first_need_not_wait_for_the_client()
     {
-        using var plane = new LoopbackPlane();
+        using var plane = new ProxyFixture();
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         var waited = System.Diagnostics.Stopwatch.StartNew();
 
         for (var i = 0; i < 100; i++)
         {
             using var client = plane.Connect();
             using var server = Accept(listener);
-            server.Say("220 ready");
-            client.Hears("220 ready");
+            server.SendText("220 ready");
+            client.Expect("220 ready");
         }
 
         // The kernel itself completes the handshake after 200 ms, which would be 20 s.
@@ -88,98 +91,98 @@ public sealed class PacketTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Server_that_answers_in_two_steps_is_acknowledged_in_between(bool http)
+    public void Response_in_two_writes_is_not_stalled_by_a_delayed_ACK(bool http)
     {
-        using var plane = new LoopbackPlane(http: http ? new HttpSettings() : null);
+        using var plane = new ProxyFixture(http: http ? new HttpSettings() : null);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
 
-        var least = TimeSpan.MaxValue;
-        for (var i = 0; i < Tries; i++)
+        var min = TimeSpan.MaxValue;
+        for (var i = 0; i < Attempts; i++)
         {
             using var client = plane.Connect();
-            client.Say(HttpPlane.Get);
+            client.SendText(HttpProxyFixture.Get);
             using var server = Accept(listener);
-            server.Hears(HttpPlane.Get[..3]);
+            server.Expect(HttpProxyFixture.Get[..3]);
             var waited = System.Diagnostics.Stopwatch.StartNew();
-            server.Say(HttpPlane.Ok[..^2]);
-            server.Say(HttpPlane.Ok[^2..]);
-            client.Hears(HttpPlane.Ok);
-            if (waited.Elapsed < least)
-                least = waited.Elapsed;
+            server.SendText(HttpProxyFixture.Ok[..^2]);
+            server.SendText(HttpProxyFixture.Ok[^2..]);
+            client.Expect(HttpProxyFixture.Ok);
+            if (waited.Elapsed < min)
+                min = waited.Elapsed;
         }
 
-        Assert.True(least < Held, $"at best {least}");
+        Assert.True(min < DelayedAckThreshold, $"at best {min}");
     }
 
     [Theory]
     [InlineData("POST / HTTP/1.1\r\nHost: a\r\n", "Content-Length: 2\r\n\r\nok")]
     [InlineData("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n", "ok")]
-    public void Client_that_asks_in_two_steps_is_acknowledged_in_between(string first, string second)
+    public void Request_in_two_writes_is_not_stalled_by_a_delayed_ACK(string first, string second)
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
 
-        var least = TimeSpan.MaxValue;
-        for (var i = 0; i < Tries; i++)
+        var min = TimeSpan.MaxValue;
+        for (var i = 0; i < Attempts; i++)
         {
             using var client = plane.Connect();
             var waited = System.Diagnostics.Stopwatch.StartNew();
-            client.Say(first);
-            client.Say(second);
+            client.SendText(first);
+            client.SendText(second);
             using var server = plane.Accept();
-            var heard = new byte[1024];
+            var received = new byte[1024];
             int count;
             do
             {
-                Assert.NotEqual(0, count = server.Receive(heard));
+                Assert.NotEqual(0, count = server.Receive(received));
             }
-            while (heard[count - 1] != 'k');
+            while (received[count - 1] != 'k');
 
-            if (waited.Elapsed < least)
-                least = waited.Elapsed;
+            if (waited.Elapsed < min)
+                min = waited.Elapsed;
         }
 
-        Assert.True(least < Held, $"at best {least}");
+        Assert.True(min < DelayedAckThreshold, $"at best {min}");
     }
 
-    // The end of its connection comes with the end of the upload, so the answer may not wait for it.
+    // The FIN is sent only when the upload ends, so the response must not wait for it.
     [Fact]
-    public void Answer_that_is_over_before_its_request_is_not_held_back()
+    public void Response_that_completes_before_its_request_is_not_delayed()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
 
-        var least = TimeSpan.MaxValue;
-        for (var i = 0; i < Tries; i++)
+        var min = TimeSpan.MaxValue;
+        for (var i = 0; i < Attempts; i++)
         {
-            (var client, var server) = plane.Ask("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nhalf");
+            (var client, var server) = plane.StartRequest("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nhalf");
             var waited = System.Diagnostics.Stopwatch.StartNew();
-            server.Say(HttpPlane.Ok);
-            client.HearsBytes(HttpPlane.Ok.Length);
-            if (waited.Elapsed < least)
-                least = waited.Elapsed;
+            server.SendText(HttpProxyFixture.Ok);
+            client.ReceiveExactly(HttpProxyFixture.Ok.Length);
+            if (waited.Elapsed < min)
+                min = waited.Elapsed;
         }
 
-        Assert.True(least < Held, $"at best {least}");
+        Assert.True(min < DelayedAckThreshold, $"at best {min}");
     }
 
-    private static int LeastPacketsToClient(Func<Socket> connect, Socket listener, string question, string answer)
+    private static int MinPacketsToClient(Func<Socket> connect, Socket listener, string request, string response)
     {
-        var least = int.MaxValue;
-        for (var i = 0; i < Tries; i++)
+        var min = int.MaxValue;
+        for (var i = 0; i < Attempts; i++)
         {
             using var client = connect();
-            client.Say(question);
+            client.SendText(request);
             using var server = Accept(listener);
             Assert.NotEqual(0, server.Receive(new byte[1024]));
-            // Its end comes in one packet with its bytes.
+            // Send the FIN in the same packet as the data.
             server.SetRawSocketOption(LevelTcp, Cork, BitConverter.GetBytes(1));
-            server.Say(answer);
+            server.SendText(response);
             server.Shutdown(SocketShutdown.Send);
-            client.HearsAll();
-            least = Math.Min(least, PacketsIn(client));
+            client.ReceiveToEnd();
+            min = Math.Min(min, PacketsIn(client));
         }
 
-        return least;
+        return min;
     }
 
     private static int PacketsIn(Socket socket)

@@ -2,11 +2,11 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>Frontends that share a port, or pass it on to each other, as a reload asks for.</summary>
+/// <summary>Tests frontends that share a port or hand it over to each other in a reload.</summary>
 public sealed class PortChangeTests : IDisposable
 {
     private const int Connections = 20;
@@ -18,7 +18,7 @@ public sealed class PortChangeTests : IDisposable
     private readonly IPEndPoint _other = FreePort();
 
     [Fact]
-    public void Frontend_on_one_address_takes_its_connections_from_the_one_on_all()
+    public void Specific_bind_takes_precedence_over_a_wildcard_bind()
     {
         Open("all", new IPEndPoint(IPAddress.Any, _one.Port));
         Open("one", _one);
@@ -63,7 +63,7 @@ public sealed class PortChangeTests : IDisposable
 
     private void Open(string name, params IPEndPoint[] binds) => _plane.OpenFrontend(new(name, [.. binds], "app", 100, Timeouts));
 
-    /// <summary>Nobody serves: connections are accepted, counted and reset.</summary>
+    /// <summary>There are no servers, so connections are accepted, counted and reset.</summary>
     private void Connect(IPEndPoint endpoint, string expected)
     {
         var before = Accepted(expected);
@@ -76,11 +76,11 @@ public sealed class PortChangeTests : IDisposable
             }
             catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionReset)
             {
-                // It was here before the connecting thread woke up.
+                // The reset arrived before the connecting thread resumed.
                 continue;
             }
 
-            client.HearsAReset();
+            client.ExpectReset();
         }
 
         Assert.Equal(before + Connections, Accepted(expected));

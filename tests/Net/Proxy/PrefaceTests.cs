@@ -5,80 +5,80 @@ using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>What a relay looks at, or says, before the payload.</summary>
+/// <summary>Tests what a relay reads or sends before the payload.</summary>
 public sealed class PrefaceTests
 {
     [Theory]
     [InlineData(ProxyHeader.Version1)]
     [InlineData(ProxyHeader.Version2)]
-    public void Server_is_told_who_the_client_is(ProxyHeader version)
+    public void Server_receives_a_PROXY_header(ProxyHeader version)
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
         var pool = Pool(0, listener);
         plane.Plane.ReplacePool(pool with { Servers = [pool.Servers[0] with { SendProxy = version }] });
         using var client = plane.Connect();
-        client.Say("payload");
+        client.SendText("payload");
         using var server = Accept(listener);
 
-        var room = new byte[ProxyPreface.LongestWritten];
+        var room = new byte[ProxyProtocol.MaxWrittenLength];
         var source = new SocketName((IPEndPoint)client.LocalEndPoint!);
         var destination = new SocketName(plane.Endpoint);
         var length = version == ProxyHeader.Version1
-            ? ProxyPreface.WriteLine(room, source, destination)
-            : ProxyPreface.WriteBinary(room, source, destination);
-        server.Hears(Encoding.Latin1.GetString(room, 0, length));
-        server.Hears("payload");
+            ? ProxyProtocol.WriteV1(room, source, destination)
+            : ProxyProtocol.WriteV2(room, source, destination);
+        server.Expect(Encoding.Latin1.GetString(room, 0, length));
+        server.Expect("payload");
     }
 
     [Fact]
     public void Client_named_by_a_header_is_passed_on_and_shown()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         plane.Plane.OpenFrontend(plane.Frontend with { AcceptProxy = true });
         using var listener = plane.Listen();
         var pool = Pool(0, listener);
         plane.Plane.ReplacePool(pool with { Servers = [pool.Servers[0] with { SendProxy = ProxyHeader.Version1 }] });
         using var client = plane.Connect();
-        // In pieces, and with payload right behind it.
-        client.Say("PROXY TCP4 192.0.2.");
-        client.Say("7 198.51.100.1 1111 443\r\nhello");
+        // Send the header in two parts, with the payload directly after it.
+        client.SendText("PROXY TCP4 192.0.2.");
+        client.SendText("7 198.51.100.1 1111 443\r\nhello");
         using var server = Accept(listener);
 
-        server.Hears("PROXY TCP4 192.0.2.7 198.51.100.1 1111 443\r\nhello");
+        server.Expect("PROXY TCP4 192.0.2.7 198.51.100.1 1111 443\r\nhello");
         Assert.Equal("192.0.2.7:1111", Assert.Single(plane.Plane.Sessions(new SessionFilter(), 10)).Client.ToString());
     }
 
     [Fact]
-    public void Client_without_the_demanded_header_is_reset()
+    public void Client_without_the_required_PROXY_header_is_reset()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         plane.Plane.OpenFrontend(plane.Frontend with { AcceptProxy = true });
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = plane.Connect();
 
-        client.Say("GET / HTTP/1.1\r\n");
-        client.HearsAReset();
+        client.SendText("GET / HTTP/1.1\r\n");
+        client.ExpectReset();
 
-        Until(() => plane.Outcome(SessionOutcome.BadHeader) == 1, "the outcome");
+        WaitUntil(() => plane.OutcomeCount(SessionOutcome.BadHeader) == 1, "the outcome");
         Assert.False(listener.Poll(0, SelectMode.SelectRead));
     }
 
     [Fact]
     public void Client_that_does_not_begin_in_time_is_reset()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         plane.Plane.OpenFrontend(plane.Frontend with { AcceptProxy = true, InspectTimeout = TimeSpan.FromMilliseconds(50) });
         using var client = plane.Connect();
 
-        client.HearsAReset();
+        client.ExpectReset();
 
-        Until(() => plane.Outcome(SessionOutcome.ClientTimeout) == 1, "the outcome");
+        WaitUntil(() => plane.OutcomeCount(SessionOutcome.ClientTimeout) == 1, "the outcome");
     }
 
     [Theory]
@@ -89,14 +89,14 @@ public sealed class PrefaceTests
     [InlineData("other.example.net", "app")]
     public async Task Tls_connection_goes_to_the_backend_of_its_server_name(string name, string backend)
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         var listeners = NamedBackends(plane);
         using var client = plane.Connect();
         using var tls = new SslStream(new NetworkStream(client));
         var handshake = tls.AuthenticateAsClientAsync(name);
         using var server = Accept(listeners[backend]);
 
-        var hello = server.HearsBytes(200);
+        var hello = server.ReceiveExactly(200);
         Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(hello, out _));
         Assert.Equal(22, hello[0]);
         server.Abort();
@@ -109,31 +109,31 @@ public sealed class PrefaceTests
     [InlineData("\u0016\u0003\u0001\u0000\u0005\u0002....")]
     public void Client_that_speaks_no_tls_goes_to_the_default_backend(string bytes)
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         var listeners = NamedBackends(plane);
         using var client = plane.Connect();
-        client.Say(bytes);
+        client.SendText(bytes);
         using var server = Accept(listeners["app"]);
 
-        server.Hears(bytes);
+        server.Expect(bytes);
     }
 
     [Fact]
     public void Client_that_waits_for_the_server_to_speak_goes_to_the_default_backend()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         var listeners = NamedBackends(plane, TimeSpan.FromMilliseconds(50));
         using var client = plane.Connect();
         using var server = Accept(listeners["app"]);
 
-        server.Say("220 ready\r\n");
-        client.Hears("220 ready\r\n");
+        server.SendText("220 ready\r\n");
+        client.Expect("220 ready\r\n");
     }
 
     [Fact]
     public async Task Hello_in_single_bytes_is_waited_for()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         var listeners = NamedBackends(plane);
         var hello = await HelloOf("shop.example.org");
         using var client = plane.Connect();
@@ -142,7 +142,7 @@ public sealed class PrefaceTests
             client.Send([each]);
         using var server = Accept(listeners["shop"]);
 
-        Assert.Equal(hello, server.HearsBytes(hello.Length));
+        Assert.Equal(hello, server.ReceiveExactly(hello.Length));
         Assert.Equal(PrefaceState.Complete, ClientHello.Read(hello, out var name));
         Assert.Equal("shop.example.org", Encoding.ASCII.GetString(name));
         for (var length = 0; length < hello.Length; length++)
@@ -152,24 +152,24 @@ public sealed class PrefaceTests
     [Fact]
     public void Servers_and_binds_may_be_IPv6()
     {
-        using var plane = new LoopbackPlane(loops: 2);
+        using var plane = new ProxyFixture(loops: 2);
         using var listener = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.IPv6Loopback, 0));
         listener.Listen();
-        plane.Use((IPEndPoint)listener.LocalEndPoint!);
+        plane.UseServers((IPEndPoint)listener.LocalEndPoint!);
         var bind = new IPEndPoint(IPAddress.IPv6Any, plane.Endpoint.Port);
         plane.Plane.OpenFrontend(plane.Frontend with { Binds = [plane.Endpoint, bind] });
         using var client = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp);
         client.Connect(new IPEndPoint(IPAddress.IPv6Loopback, bind.Port));
         using var server = Accept(listener);
 
-        client.Say("six");
-        server.Hears("six");
+        client.SendText("six");
+        server.Expect("six");
         Assert.Equal(client.LocalEndPoint, Assert.Single(plane.Plane.Sessions(new SessionFilter(), 10)).Client);
     }
 
-    /// <param name="limit">How long a name is waited for; null: <see cref="Patience"/>.</param>
-    private static Dictionary<string, Socket> NamedBackends(LoopbackPlane plane, TimeSpan? limit = null)
+    /// <param name="timeout">How long to wait for a server name; null for <see cref="TestTimeout"/>.</param>
+    private static Dictionary<string, Socket> NamedBackends(ProxyFixture plane, TimeSpan? timeout = null)
     {
         var listeners = new[] { "app", "shop", "wild" }.ToDictionary(name => name, _ => plane.Listen());
         foreach ((var name, var listener) in listeners)
@@ -177,7 +177,7 @@ public sealed class PrefaceTests
         plane.Plane.OpenFrontend(plane.Frontend with
         {
             ServerNames = [new ServerNameRule("shop.example.org", "shop"), new ServerNameRule("*.example.org", "wild")],
-            InspectTimeout = limit ?? Patience,
+            InspectTimeout = timeout ?? TestTimeout,
         });
         return listeners;
     }

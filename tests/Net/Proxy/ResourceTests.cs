@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using HaActors.Net.Proxy;
 using HaActors.Net.Tests.Proxy.Http;
 using HaActors.Tests.Shared;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
@@ -16,28 +16,28 @@ public sealed class ResourceTests
     [Fact]
     public void Requests_and_sessions_allocate_nothing_on_the_loop()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         Exchange(plane, listener, sessions: 50, requests: 100);
         var before = AllocatedOnLoop(plane);
-        var itself = AllocatedOnLoop(plane) - before;
+        var overhead = AllocatedOnLoop(plane) - before;
 
         before = AllocatedOnLoop(plane);
         Exchange(plane, listener, Sessions, Requests);
-        var allocated = AllocatedOnLoop(plane) - before - itself;
+        var allocated = AllocatedOnLoop(plane) - before - overhead;
 
-        // Asking posts a change, so a few bytes may differ, and a garbage collection counts the thread's buffer of 8 kB; one object per session would be 12 kB
-        // and more.
+        // The measurement posts work to the loop, so a few bytes may differ, and a garbage collection counts the thread's 8 kB buffer. One
+        // object per session would be 12 kB or more.
         Assert.InRange(allocated, -1000, 10_000);
     }
 
     [Fact]
     public async Task Idle_sessions_hold_neither_buffers_nor_pipes()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
         var before = Descriptors.Open().Count;
@@ -46,7 +46,7 @@ public sealed class ResourceTests
         var bulk = new byte[1_000_000];
         foreach ((var from, var to) in pairs)
         {
-            Task sending = OwnThread.Run(() => from.Send(bulk));
+            Task sending = DedicatedThread.Run(() => from.Send(bulk));
             for (var left = bulk.Length; left > 0;)
                 left -= to.Receive(bulk, left, SocketFlags.None);
             await sending;
@@ -62,11 +62,11 @@ public sealed class ResourceTests
     }
 
     [Fact]
-    public void Accepting_pauses_without_descriptors_and_goes_on_with_them()
+    public void Accepting_pauses_without_descriptors_and_resumes_later()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         Assert.Equal(0, getrlimit(NumberOfFiles, out var limit));
 
@@ -74,7 +74,7 @@ public sealed class ResourceTests
         {
             SetLimit(limit with { Soft = LowestFreeDescriptor() });
             client.Connect(plane.Endpoint);
-            Until(() => plane.Www.AcceptPauses > 1, "a pause");
+            WaitUntil(() => plane.Www.AcceptPauses > 1, "a pause");
             Assert.Equal(0, plane.Www.Total);
         }
         finally
@@ -83,39 +83,39 @@ public sealed class ResourceTests
         }
 
         using var server = Accept(listener);
-        server.Say("after all");
-        client.Hears("after all");
+        server.SendText("after all");
+        client.Expect("after all");
     }
 
     [Fact]
-    public void Clients_wait_while_descriptors_have_to_last_for_the_rest_of_the_node()
+    public void Clients_wait_when_only_the_reserved_descriptors_are_left()
     {
         // Enough for one session at a time.
-        using var plane = new LoopbackPlane(loops: 1, descriptors: 200);
+        using var plane = new ProxyFixture(loops: 1, descriptors: 200);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         var first = plane.Connect();
         using var served = Accept(listener);
         using var second = plane.Connect();
-        Until(() => plane.Www.FullPauses > 0, "the second waits");
+        WaitUntil(() => plane.Www.FullPauses > 0, "the second waits");
         Assert.Equal(1, plane.Www.Sessions);
 
         first.Dispose();
         using var server = Accept(listener);
-        server.Say("your turn");
-        second.Hears("your turn");
+        server.SendText("your turn");
+        second.Expect("your turn");
     }
 
     [Fact]
-    public void Frontend_that_cannot_be_watched_yet_takes_connections_as_soon_as_it_can()
+    public void Listener_is_retried_until_epoll_accepts_it()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var bind = plane.Listen();
         bind.Blocking = false;
         using var file = File.OpenHandle("/dev/null");
-        // What epoll refuses, until it is a socket.
+        // epoll rejects this descriptor until it is replaced by a socket.
         var refused = dup((int)file.DangerousGetHandle());
         var frontend = new LoopFrontend("late", new SessionLimit(), new CounterCell(FrontendCounter.Count));
         plane.Plane.OnEveryLoop((loop, _) =>
@@ -123,7 +123,7 @@ public sealed class ResourceTests
             frontend.Apply(plane.Frontend, loop, tls: null, http: null, rules: null, new ClientLimits(plane.Plane.Guard, [], isHttp: false, loop));
             loop.Listen(frontend, refused);
         });
-        Until(() => frontend.Counters.Read(FrontendCounter.AcceptPauses) > 1, "two attempts");
+        WaitUntil(() => frontend.Counters.Read(FrontendCounter.AcceptPauses) > 1, "two attempts");
         using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         client.Connect(bind.LocalEndPoint!);
 
@@ -135,54 +135,54 @@ public sealed class ResourceTests
     [Fact]
     public void Session_without_a_descriptor_for_its_server_is_RC()
     {
-        using var plane = new LoopbackPlane(loops: 1, logs: 1);
-        plane.Use(plane.Listen());
-        using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)Patience.TotalMilliseconds };
+        using var plane = new ProxyFixture(loops: 1, logSampling: 1);
+        plane.UseServers(plane.Listen());
+        using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)TestTimeout.TotalMilliseconds };
         Assert.Equal(0, getrlimit(NumberOfFiles, out var limit));
         try
         {
             // One, for the client's connection.
             SetLimit(limit with { Soft = LowestFreeDescriptor() + 1 });
             client.Connect(plane.Endpoint);
-            Assert.Matches(@" app/s1 0/-1/\d+ 0 RC ", plane.Line());
+            Assert.Matches(@" app/s1 0/-1/\d+ 0 RC ", plane.NextLogLine());
         }
         finally
         {
             SetLimit(limit);
         }
 
-        client.HearsAReset();
+        client.ExpectReset();
     }
 
     [Fact]
     public void Request_without_a_descriptor_for_its_server_gives_500_and_is_RC()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         var client = plane.Connect();
-        Until(() => plane.Www.Sessions == 1, "the session");
+        WaitUntil(() => plane.Www.Sessions == 1, "the session");
         Assert.Equal(0, getrlimit(NumberOfFiles, out var limit));
         try
         {
             SetLimit(limit with { Soft = LowestFreeDescriptor() });
-            client.Say(HttpPlane.Get);
-            Assert.StartsWith("HTTP/1.1 500 ", client.HearsAll());
+            client.SendText(HttpProxyFixture.Get);
+            Assert.StartsWith("HTTP/1.1 500 ", client.ReceiveToEnd());
         }
         finally
         {
             SetLimit(limit);
         }
 
-        Assert.Matches(@" app/s1 \d+/\d+/-1/-1/\d+ 500 \d+ - - RC-- ", plane.Line());
+        Assert.Matches(@" app/s1 \d+/\d+/-1/-1/\d+ 500 \d+ - - RC-- ", plane.NextLogLine());
     }
 
-    private static long AllocatedOnLoop(LoopbackPlane plane)
+    private static long AllocatedOnLoop(ProxyFixture plane)
     {
         long bytes = 0;
         plane.Plane.OnEveryLoop((_, _) => bytes = GC.GetAllocatedBytesForCurrentThread());
         return bytes;
     }
 
-    private static void Exchange(LoopbackPlane plane, Socket listener, int sessions, int requests)
+    private static void Exchange(ProxyFixture plane, Socket listener, int sessions, int requests)
     {
         var bytes = new byte[100];
         for (var session = 0; session < sessions; session++)
@@ -198,7 +198,7 @@ public sealed class ResourceTests
             }
         }
 
-        Until(() => plane.Www.Sessions == 0, "all sessions to end");
+        WaitUntil(() => plane.Www.Sessions == 0, "all sessions to end");
     }
 
     private static void SetLimit(Limit limit) => Assert.Equal(0, setrlimit(NumberOfFiles, limit));

@@ -2,55 +2,55 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>The line of each session of mode tcp, and what is left out.</summary>
+/// <summary>Tests the log line of each TCP session, and which lines are omitted.</summary>
 public sealed class SessionLogTests
 {
     [Fact]
-    public void Session_that_ended_well_has_haproxys_fields()
+    public void Successful_session_is_logged_with_HAProxy_fields()
     {
-        using var plane = new LoopbackPlane(loops: 1, logs: 1);
+        using var plane = new ProxyFixture(loops: 1, logSampling: 1);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
-        server.Say("twelve bytes");
-        client.Hears("twelve bytes");
+        server.SendText("twelve bytes");
+        client.Expect("twelve bytes");
         var port = ((IPEndPoint)client.LocalEndPoint!).Port;
         client.Dispose();
         server.Dispose();
 
         Assert.Matches(
             $@"^127\.0\.0\.1:{port} \[\d\d/\w{{3}}/\d{{4}}:\d\d:\d\d:\d\d\.\d{{3}}\] www app/s1 0/\d+/\d+ 12 -- 1/1/1/1/0 0/0$",
-            plane.Line());
+            plane.NextLogLine());
     }
 
     [Fact]
-    public void Sample_leaves_out_sessions_that_ended_well_and_no_others()
+    public void Sampling_omits_only_successful_sessions()
     {
-        using var plane = new LoopbackPlane(loops: 1, logs: 5);
+        using var plane = new ProxyFixture(loops: 1, logSampling: 5);
         using var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         for (var i = 0; i < 10; i++)
         {
             using var client = plane.Connect();
             using var server = Accept(listener);
             client.Dispose();
-            server.HearsTheEnd();
+            server.ExpectEof();
             server.Dispose();
         }
 
-        Until(() => plane.Www.Sessions == 0, "all to end");
-        plane.Use(FreePort(), FreePort(), FreePort(), FreePort());
+        WaitUntil(() => plane.Www.Sessions == 0, "all to end");
+        plane.UseServers(FreePort(), FreePort(), FreePort(), FreePort());
         using var refused = plane.Connect();
-        Assert.Equal(["--", "--", "SC"], Enumerable.Range(0, 3).Select(_ => plane.Line().Split(' ')[6]));
+        Assert.Equal(["--", "--", "SC"], Enumerable.Range(0, 3).Select(_ => plane.NextLogLine().Split(' ')[6]));
     }
 
     [Fact]
-    public void Log_that_is_stuck_costs_lines_and_no_request()
+    public void Blocked_log_drops_lines_but_no_requests()
     {
         const int requests = 20_000;
         var sink = new StuckSink();
@@ -58,22 +58,22 @@ public sealed class SessionLogTests
         using var plane = new DataPlane(1, log);
         var endpoint = FreePort();
         var http = new HttpSettings { Rules = [new HttpRule(null, new HttpAction.Return(200, "text/plain", "hi"))] };
-        plane.OpenFrontend(new FrontendSettings("www", [endpoint], "app", 10, new TrafficTimeouts(Patience, Patience, Patience)) { Http = http });
-        using var client = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)Patience.TotalMilliseconds };
+        plane.OpenFrontend(new FrontendSettings("www", [endpoint], "app", 10, new TrafficTimeouts(TestTimeout, TestTimeout, TestTimeout)) { Http = http });
+        using var client = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)TestTimeout.TotalMilliseconds };
         client.Connect(endpoint);
-        _ = OwnThread.Run(() =>
+        _ = DedicatedThread.Run(() =>
         {
-            client.SaysAll("", requests * 27, string.Concat(Enumerable.Repeat("GET / HTTP/1.1\r\nHost: a\r\n\r\n", 100)));
+            client.TrySendBulk("", requests * 27, string.Concat(Enumerable.Repeat("GET / HTTP/1.1\r\nHost: a\r\n\r\n", 100)));
             client.Shutdown(SocketShutdown.Send);
         });
         try
         {
-            Assert.Equal(requests, client.HearsAll().Split("HTTP/1.1 200 ").Length - 1);
+            Assert.Equal(requests, client.ReceiveToEnd().Split("HTTP/1.1 200 ").Length - 1);
             Assert.InRange(plane.Read().LostLogLines, 1, requests);
         }
         finally
         {
-            sink.GoOn();
+            sink.Unblock();
         }
     }
 
@@ -112,21 +112,21 @@ public sealed class SessionLogTests
         Assert.True(ring.Dropped > before);
     }
 
-    /// <summary>Takes nothing, as a pipe that nobody reads.</summary>
+    /// <summary>Blocks every write, like a pipe without a reader.</summary>
     private sealed class StuckSink : ILogSink
     {
-        private readonly ManualResetEventSlim _goesOn = new();
+        private readonly ManualResetEventSlim _unblocked = new();
 
-        public void GoOn() => _goesOn.Set();
+        public void Unblock() => _unblocked.Set();
 
         public int Write(ReadOnlySpan<byte> line)
         {
-            _goesOn.Wait();
+            _unblocked.Wait();
             return 0;
         }
 
         public int Flush() => 0;
 
-        public void Dispose() => GoOn();
+        public void Dispose() => Unblock();
     }
 }

@@ -6,17 +6,17 @@ namespace HaActors.Net.Tests.Proxy;
 
 internal static partial class SocketExtensions
 {
-    public static void Say(this Socket socket, string text) => socket.Send(Encoding.Latin1.GetBytes(text));
+    public static void SendText(this Socket socket, string text) => socket.Send(Encoding.Latin1.GetBytes(text));
 
-    /// <summary>Says a text, and a piece over and over; false: the other side broke, or took nothing for too long.</summary>
-    /// <param name="more">Bytes behind the text, at least.</param>
-    /// <param name="piece">Null: something of 100,000 bytes.</param>
-    public static bool SaysAll(this Socket socket, string text, long more, string? piece = null)
+    /// <summary>Sends a text, then repeats a chunk. Returns false if the peer aborted or the send timed out.</summary>
+    /// <param name="more">The minimum number of bytes to send after the text.</param>
+    /// <param name="chunk">The chunk to repeat; null for 100,000 zero bytes.</param>
+    public static bool TrySendBulk(this Socket socket, string text, long more, string? chunk = null)
     {
-        var bytes = piece is null ? new byte[100_000] : Encoding.Latin1.GetBytes(piece);
+        var bytes = chunk is null ? new byte[100_000] : Encoding.Latin1.GetBytes(chunk);
         try
         {
-            socket.Say(text);
+            socket.SendText(text);
             for (; more > 0; more -= bytes.Length)
                 socket.Send(bytes);
             return true;
@@ -27,23 +27,23 @@ internal static partial class SocketExtensions
         }
     }
 
-    /// <summary>Reads as many bytes as the expected text has, without the date that the proxy gives to answers.</summary>
-    public static void Hears(this Socket socket, string expected)
+    /// <summary>Asserts that the expected text arrives next, ignoring the Date header that the proxy adds to responses.</summary>
+    public static void Expect(this Socket socket, string expected)
     {
-        var heard = new StringBuilder();
+        var received = new StringBuilder();
         var text = "";
         while (text.Length < expected.Length || (text != expected && PartOfDate().IsMatch(text)))
         {
-            heard.Append(Encoding.Latin1.GetString(socket.HearsBytes(Math.Max(1, expected.Length - text.Length))));
-            text = WithoutDate(heard.ToString());
+            received.Append(Encoding.Latin1.GetString(socket.ReceiveExactly(Math.Max(1, expected.Length - text.Length))));
+            text = WithoutDate(received.ToString());
         }
 
         Assert.Equal(expected, text);
     }
 
-    public static string WithoutDate(string answer) => Date().Replace(answer, "");
+    public static string WithoutDate(string response) => Date().Replace(response, "");
 
-    public static byte[] HearsBytes(this Socket socket, int count)
+    public static byte[] ReceiveExactly(this Socket socket, int count)
     {
         var bytes = new byte[count];
         for (var got = 0; got < count;)
@@ -56,8 +56,8 @@ internal static partial class SocketExtensions
         return bytes;
     }
 
-    /// <summary>Reads until the other side ends; leaves out the date that the proxy gives to answers.</summary>
-    public static string HearsAll(this Socket socket)
+    /// <summary>Reads until the peer closes, and removes the Date header that the proxy adds to responses.</summary>
+    public static string ReceiveToEnd(this Socket socket)
     {
         var all = new StringBuilder();
         var bytes = new byte[4096];
@@ -66,9 +66,9 @@ internal static partial class SocketExtensions
         return WithoutDate(all.ToString());
     }
 
-    public static void HearsTheEnd(this Socket socket) => Assert.Equal(0, socket.Receive(new byte[1]));
+    public static void ExpectEof(this Socket socket) => Assert.Equal(0, socket.Receive(new byte[1]));
 
-    public static void HearsAReset(this Socket socket)
+    public static void ExpectReset(this Socket socket)
     {
         var error = Assert.Throws<SocketException>(() => socket.Receive(new byte[1]));
         Assert.Equal(SocketError.ConnectionReset, error.SocketErrorCode);

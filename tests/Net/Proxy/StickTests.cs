@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
@@ -13,7 +13,7 @@ public sealed class StickTests
     [Fact]
     public void Client_returns_to_its_server_and_moves_when_that_is_gone()
     {
-        using var plane = new LoopbackPlane(loops: 2);
+        using var plane = new ProxyFixture(loops: 2);
         Socket[] listeners = [plane.Listen(), plane.Listen(), plane.Listen()];
         var pool = Pool(0, listeners) with { Balancing = new() { Stick = Hour } };
         plane.Plane.ReplacePool(pool);
@@ -34,7 +34,7 @@ public sealed class StickTests
     [Fact]
     public void Draining_server_keeps_its_clients()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen()];
         var pool = Pool(0, listeners) with { Balancing = new() { Stick = Hour } };
         plane.Plane.ReplacePool(pool);
@@ -50,7 +50,7 @@ public sealed class StickTests
     [Fact]
     public void Client_whose_server_refuses_moves_and_stays_with_the_other()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen()];
         var pool = Pool(0, listeners) with { Balancing = new() { Stick = Hour } };
         plane.Plane.ReplacePool(pool);
@@ -60,14 +60,14 @@ public sealed class StickTests
         using var client = plane.Connect();
         using var server = Accept(listeners[1]);
 
-        Until(() => plane.Plane.ReadStick("app", StickCursor.Start, 100).Entries.Single().Server == "s2", "the entry");
+        WaitUntil(() => plane.Plane.ReadStick("app", StickCursor.Start, 100).Entries.Single().Server == "s2", "the entry");
         Assert.Equal("s2", Assert.Single(plane.Plane.TakeStickChanges(100)).Server);
     }
 
     [Fact]
-    public void What_another_node_noted_is_obeyed_and_what_comes_too_early_is_returned()
+    public void Remote_entry_is_used_and_one_for_an_unknown_table_is_returned()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen()];
         var entry = new StickEntry("app", "127.0.0.1", "s2", StickTable.UnixNow);
         Assert.Equal(entry, Assert.Single(plane.Plane.MergeStick([entry])));
@@ -88,7 +88,7 @@ public sealed class StickTests
     [Fact]
     public void Table_of_another_size_keeps_its_entries_and_one_of_another_key_starts_empty()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         var pool = Pool(0, plane.Listen()) with { Balancing = new() { Stick = Hour } };
         plane.Plane.ReplacePool(pool);
         plane.Plane.MergeStick([new StickEntry("app", "192.0.2.1", "s1", StickTable.UnixNow)]);
@@ -102,9 +102,9 @@ public sealed class StickTests
     }
 
     [Fact]
-    public void Pieces_of_several_tables_follow_each_other()
+    public void Paged_read_spans_several_tables()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         var listener = plane.Listen();
         foreach (var backend in new[] { "app", "mail", "shop" })
             plane.Plane.ReplacePool(Pool(0, listener) with { Name = backend, Balancing = new() { Stick = Hour } });
@@ -125,13 +125,13 @@ public sealed class StickTests
         Assert.Equal(100, plane.Plane.ReadStick("mail", StickCursor.Start, 1000).Entries.Count);
     }
 
-    private static void ConnectInTurn(LoopbackPlane plane, int sessions)
+    private static void ConnectInTurn(ProxyFixture plane, int sessions)
     {
         var before = plane.Plane.Read().Servers.Sum(server => server.Total);
         for (var i = 1; i <= sessions; i++)
         {
             using var client = plane.Connect();
-            Until(() => plane.Plane.Read().Servers.Sum(server => server.Total) == before + i, "the session");
+            WaitUntil(() => plane.Plane.Read().Servers.Sum(server => server.Total) == before + i, "the session");
         }
     }
 }

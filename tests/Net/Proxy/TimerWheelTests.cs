@@ -22,7 +22,7 @@ public sealed class TimerWheelTests
         var timer = new Recorder(this);
         _wheel.Set(timer, Start + delay);
 
-        Pass(Start + 6000);
+        AdvanceTo(Start + 6000);
 
         Assert.Single(timer.Fired);
         Assert.InRange(timer.Fired[0], Start + delay, Start + delay + Tick);
@@ -34,7 +34,7 @@ public sealed class TimerWheelTests
         var timer = new Recorder(this);
         _wheel.Set(timer, long.MaxValue);
 
-        Pass(Start + Horizon + Tick);
+        AdvanceTo(Start + Horizon + Tick);
 
         Assert.InRange(Assert.Single(timer.Fired), Start + Horizon - Tick, Start + Horizon + Tick);
     }
@@ -48,7 +48,7 @@ public sealed class TimerWheelTests
         _wheel.Cancel(timers[1]);
         _wheel.Cancel(timers[1]);
 
-        Pass(Start + 100);
+        AdvanceTo(Start + 100);
 
         Assert.Equal([1, 0, 1], timers.Select(timer => timer.Fired.Count));
     }
@@ -60,7 +60,7 @@ public sealed class TimerWheelTests
         _wheel.Set(timer, Start + 20);
         _wheel.Set(timer, Start + 200);
 
-        Pass(Start + 400);
+        AdvanceTo(Start + 400);
 
         Assert.InRange(Assert.Single(timer.Fired), Start + 200, Start + 200 + Tick);
     }
@@ -79,7 +79,7 @@ public sealed class TimerWheelTests
         _wheel.Set(other, Start + 50);
         _wheel.Set(timer, Start + 50);
 
-        Pass(Start + 200);
+        AdvanceTo(Start + 200);
 
         Assert.Equal(3, timer.Fired.Count);
         Assert.Empty(other.Fired);
@@ -133,8 +133,8 @@ public sealed class TimerWheelTests
         Assert.Equal(-1, _wheel.TimeoutMilliseconds(Start));
     }
 
-    /// <summary>Lets time pass as a loop does: asleep until the next timer.</summary>
-    private void Pass(long until)
+    /// <summary>Advances time as a loop does, by sleeping until the next timer.</summary>
+    private void AdvanceTo(long until)
     {
         while (true)
         {

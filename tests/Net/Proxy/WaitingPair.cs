@@ -1,27 +1,27 @@
 using System.Net.Sockets;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
 
-/// <summary>Mode tcp: a client has the only place at the server, a second one waits for it.</summary>
+/// <summary>A TCP fixture in which one client holds the server's only slot and a second client is queued for it.</summary>
 internal sealed class WaitingPair : IDisposable
 {
-    /// <param name="limit">How long the second one waits; null: <see cref="Patience"/>.</param>
-    public WaitingPair(int logs = 0, TimeSpan? limit = null)
+    /// <param name="queueTimeout">The queue timeout; null for <see cref="TestTimeout"/>.</param>
+    public WaitingPair(int logs = 0, TimeSpan? queueTimeout = null)
     {
-        Plane = new LoopbackPlane(loops: 1, logs: logs);
+        Plane = new ProxyFixture(loops: 1, logSampling: logs);
         Listener = Plane.Listen();
-        Pool = Pool(1, Listener) with { Balancing = new() { QueueTimeout = limit ?? Patience } };
+        Pool = Pool(1, Listener) with { Balancing = new() { QueueTimeout = queueTimeout ?? TestTimeout } };
         Plane.Plane.ReplacePool(Pool);
         First = Plane.Connect();
         Server = Accept(Listener);
         Second = Plane.Connect();
-        if (limit is null)
-            Until(() => Waiting == 1, "the second to wait");
+        if (queueTimeout is null)
+            WaitUntil(() => Waiting == 1, "the second to wait");
     }
 
-    public LoopbackPlane Plane { get; }
+    public ProxyFixture Plane { get; }
 
     public ServerPool Pool { get; }
 
@@ -29,7 +29,7 @@ internal sealed class WaitingPair : IDisposable
 
     public Socket First { get; }
 
-    /// <summary>The server's end of the first.</summary>
+    /// <summary>The server side of the first client's connection.</summary>
     public Socket Server { get; }
 
     public Socket Second { get; }

@@ -2,7 +2,7 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Net.Tests.Redundancy;
 
-/// <summary>Events as the tables write them: kind, or kind:detail.</summary>
+/// <summary>Parses the event notation of the tables: kind, or kind:detail.</summary>
 internal static class MachineTable
 {
     /// <summary>Every state with every event and timer, and adverts of the given priorities.</summary>
@@ -13,7 +13,7 @@ internal static class MachineTable
             .Concat(priorities.Select(priority => $"AdvertReceived:{priority}"))
         select (state, e);
 
-    /// <param name="interval">Of an advert of a priority, microseconds.</param>
+    /// <param name="interval">Returns the advert interval for a priority, in microseconds.</param>
     public static RedundancyEvent Event(string text, Func<byte, long> interval)
     {
         var parts = text.Split(':');
@@ -26,6 +26,6 @@ internal static class MachineTable
         };
 
         RedundancyEvent Advert(byte priority) =>
-            RedundancyEvent.Advert(priority, Machine.Higher, interval(priority));
+            RedundancyEvent.Advert(priority, MachineDriver.Higher, interval(priority));
     }
 }

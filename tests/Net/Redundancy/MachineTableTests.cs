@@ -5,14 +5,14 @@ using static HaActors.Net.Redundancy.VipState;
 namespace HaActors.Net.Tests.Redundancy;
 
 /// <summary>
-/// Every state with every event, in each protocol: VRRP version 3 (RFC 9568 section 6.4) at 50 ms, version 2 (RFC 3768 section 6.4) at
-/// 1 s, CARP (FreeBSD netinet/ip_carp.c, ucarp carp.c) at advbase 1. Priority 100; with CARP that is advskew 154, and 0 in an advert a
-/// bow-out. The Backup follows a Master of priority 200 at the higher address. Events are written kind, or kind:detail; "-" is no effect.
-/// Times in braces are the protocol's.
+/// Tests every state with every event, in each protocol: VRRP version 3 (RFC 9568 section 6.4) at 50 ms, version 2 (RFC 3768 section 6.4)
+/// at 1 s, and CARP (FreeBSD netinet/ip_carp.c, ucarp carp.c) at advbase 1. The node has priority 100. With CARP that is advskew 154, and
+/// priority 0 in an advert is a bow-out. The Backup follows a Master of priority 200 with a higher address. Events are written as kind or
+/// kind:detail, and "-" means no effect. Times in braces depend on the protocol.
 /// </summary>
 public sealed class MachineTableTests
 {
-    private static readonly int[] Heard = [0, 99, 100, 101];
+    private static readonly int[] AdvertPriorities = [0, 99, 100, 101];
 
     /// <summary>Microseconds, computed by hand from the rules named above.</summary>
     private static readonly Dictionary<RedundancyProtocol, (string Name, int Time)[]> Times = new()
@@ -59,7 +59,8 @@ public sealed class MachineTableTests
         (Initialize, "TimerFired:Claim", Initialize, "-"),
         (Initialize, "TimerFired:Handover", Initialize, "-"),
 
-        // Section 6.4.2; BACKUP. A lower Master is preempted, and a release answered, after the skew, so that the best of several goes first.
+        // Section 6.4.2; BACKUP. Preemption and takeover after a release both wait for the skew time, so that the best of several Backups
+        // goes first.
         (Backup, "Startup", Backup, "-"),
         (Backup, "Shutdown", Initialize, "stop"),
         (Backup, "LinkUp", Backup, "-"),
@@ -137,7 +138,7 @@ public sealed class MachineTableTests
                 cells.Add(protocol, row.State, row.Event, row.Next, times.Aggregate(row.Effects, (text, time) => text.Replace($"{{{time.Name}}}", $"{time.Time}")));
         }
 
-        // Of two Masters of equal rank the higher address stays with VRRP, the lower one with CARP.
+        // Between two Masters of equal priority, the higher address wins with VRRP and the lower one with CARP.
         cells.Add(RedundancyProtocol.Vrrp3, Master, "AdvertReceived:100", Backup, "stop remove advert:100 MasterDown=180468");
         cells.Add(RedundancyProtocol.Vrrp2, Master, "AdvertReceived:100", Backup, "stop remove advert:100 MasterDown=3609375");
         cells.Add(RedundancyProtocol.Carp, Master, "AdvertReceived:100", Master, "garp GarpRound=10000 advert:100 Advert=1601562");
@@ -146,14 +147,14 @@ public sealed class MachineTableTests
 
     [Theory]
     [MemberData(nameof(Cells))]
-    public void Cell(RedundancyProtocol protocol, VipState state, string e, VipState next, string effects)
+    public void Transition_matches_the_table(RedundancyProtocol protocol, VipState state, string e, VipState next, string effects)
     {
-        var parameters = Machine.Of(protocol);
-        var machine = Machine.In(state, parameters);
+        var parameters = MachineDriver.Of(protocol);
+        var machine = MachineDriver.In(state, parameters);
         if (e.EndsWith("GarpRefresh", StringComparison.Ordinal))
-            machine.Parameters = machine.Parameters with { Garp = Machine.Garp with { Refresh = 7 } };
-        var heard = MachineTable.Event(e, Interval);
-        Assert.Equal(effects == "-" ? "" : effects, machine.Tell(heard));
+            machine.Parameters = machine.Parameters with { Garp = MachineDriver.Garp with { Refresh = 7 } };
+        var received = MachineTable.Event(e, Interval);
+        Assert.Equal(effects == "-" ? "" : effects, machine.Apply(received));
         Assert.Equal(next, machine.State.State);
 
         // A bow-out has advbase and advskew 255.
@@ -163,7 +164,7 @@ public sealed class MachineTableTests
     }
 
     [Fact]
-    public void Every_state_meets_every_event_and_every_timer_in_every_protocol() => Assert.Empty(
-        Times.Keys.SelectMany(protocol => MachineTable.Complete(Heard).Select(cell => (protocol, cell.State, cell.Event)))
+    public void Table_covers_every_state_event_timer_and_protocol() => Assert.Empty(
+        Times.Keys.SelectMany(protocol => MachineTable.Complete(AdvertPriorities).Select(cell => (protocol, cell.State, cell.Event)))
             .Except(Cells().Select(row => ((RedundancyProtocol)row[0], (VipState)row[1], (string)row[2]))));
 }

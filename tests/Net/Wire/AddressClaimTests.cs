@@ -5,24 +5,24 @@ namespace HaActors.Net.Tests.Wire;
 public sealed class AddressClaimTests
 {
     private static readonly MacAddress Mac = new(0x0200_0000_00ee);
-    private static readonly MacAddress Asker = new(0x0200_0000_0001);
+    private static readonly MacAddress Requester = new(0x0200_0000_0001);
     private static readonly WireAddress V4 = 0xc0000264;
     private static readonly WireAddress V6 = Ipv6Frames.Address("2001:db8::100");
 
     [Theory]
     [InlineData(ArpFrame.Request)]
     [InlineData(ArpFrame.Reply)]
-    public void Announcement_claims_and_answers_nobody(ushort operation) =>
+    public void Gratuitous_ARP_is_a_claim_without_a_requester(ushort operation) =>
         Assert.Equal(new AddressClaim(V4, Mac, default), Read(Frame(frame => ArpFrame.WriteGratuitous(frame, operation, Mac, V4.V4))));
 
     [Fact]
-    public void Question_claims_the_askers_address() =>
-        Assert.Equal(new AddressClaim(V4, Mac, default), Read(Frame(frame => ArpFrame.WriteQuestion(frame, Mac, V4.V4, Asker, 0xc0000201))));
+    public void Request_claims_the_senders_address() =>
+        Assert.Equal(new AddressClaim(V4, Mac, default), Read(Frame(frame => ArpFrame.WriteRequest(frame, Mac, V4.V4, Requester, 0xc0000201))));
 
     [Fact]
-    public void Answer_names_who_asked()
+    public void Reply_identifies_the_requester()
     {
-        var frame = Frame(frame => ArpFrame.WriteQuestion(frame, Mac, V4.V4, Asker, 0xc0000201));
+        var frame = Frame(frame => ArpFrame.WriteRequest(frame, Mac, V4.V4, Requester, 0xc0000201));
         frame[EthernetHeader.Size + 7] = (byte)ArpFrame.Reply;
         Assert.Equal(new AddressClaim(V4, Mac, 0xc0000201), Read(frame));
         frame = Frame(frame => NeighbourAdvert.WriteUnsolicited(frame, Mac, V6, router: false));
@@ -35,12 +35,12 @@ public sealed class AddressClaimTests
     [Fact]
     public void Probe_and_solicitation_claim_nothing()
     {
-        Assert.Null(Read(Frame(frame => ArpFrame.WriteQuestion(frame, Mac, 0, MacAddress.Broadcast, V4.V4))));
-        Assert.Null(Read(Frame(frame => NeighbourAdvert.WriteQuestion(frame, Mac, V6, Asker, Ipv6Frames.Source))));
+        Assert.Null(Read(Frame(frame => ArpFrame.WriteRequest(frame, Mac, 0, MacAddress.Broadcast, V4.V4))));
+        Assert.Null(Read(Frame(frame => NeighbourAdvert.WriteUnicastSolicitation(frame, Mac, V6, Requester, Ipv6Frames.Source))));
     }
 
     [Fact]
-    public void Adverts_are_no_candidates()
+    public void Adverts_are_not_claim_candidates()
     {
         Assert.False(AddressClaim.IsCandidate(VrrpFrames.Good()));
         Assert.False(AddressClaim.IsCandidate(Ipv6Frames.Good()));
@@ -49,7 +49,7 @@ public sealed class AddressClaimTests
     }
 
     [Fact]
-    public void Cut_and_random_frames_never_throw_and_cut_ones_claim_nothing()
+    public void Random_frames_never_throw_and_truncated_ones_claim_nothing()
     {
         foreach (var good in new[]
             {

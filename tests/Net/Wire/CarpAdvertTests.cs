@@ -27,7 +27,7 @@ public sealed class CarpAdvertTests
         Convert.ToHexStringLower(CarpFrames.Good().AsSpan(34)));
 
     [Fact]
-    public void Headers_are_ucarps_but_for_the_hardware_address()
+    public void Headers_match_ucarp_except_for_the_mac_address()
     {
         var frame = CarpFrames.Good();
         Assert.Equal("01005e0000120200000000010800", Convert.ToHexStringLower(frame.AsSpan(0, 14)));
@@ -36,7 +36,7 @@ public sealed class CarpAdvertTests
     }
 
     [Fact]
-    public void Ucarp_is_understood_and_believed()
+    public void Ucarp_advert_is_parsed_and_authenticated()
     {
         Assert.Equal(DropReason.None, CarpFrames.Read(CarpFrames.Ucarp(), out var advert));
         Assert.Equal((51, 1, 10, 0), (advert.Vhid, advert.AdvBase, advert.AdvSkew, advert.Demotion));
@@ -46,12 +46,12 @@ public sealed class CarpAdvertTests
     }
 
     [Fact]
-    public void Ucarp_and_we_write_the_same_message() => Assert.Equal(
+    public void Written_message_matches_ucarp() => Assert.Equal(
         CarpFrames.Ucarp()[34..],
         CarpFrames.Good(51, 1, 10, 0x3c138d3cf7698159, Key("love", 51, 0x0a4d0065))[34..]);
 
     [Fact]
-    public void Wrong_password_vhid_or_addresses_are_not_believed()
+    public void Wrong_password_vhid_or_addresses_fail_authentication()
     {
         CarpFrames.Read(CarpFrames.Ucarp(), out var advert);
         Assert.False(Key("live", 51, 0x0a4d0065).Accepts(advert));
@@ -98,13 +98,13 @@ public sealed class CarpAdvertTests
         Assert.Equal(reason, CarpFrames.Read(frame, out _));
 
     [Fact]
-    public void Truncation_at_every_length_is_a_short_frame() => Noise.Truncate(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
+    public void Truncation_at_every_length_is_a_short_frame() => CodecAssert.RejectsTruncation(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
 
     [Fact]
-    public void Random_bytes_never_throw_and_pass_by_the_odds_of_a_checksum_only() => Noise.Randomize(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
+    public void Random_bytes_never_throw_and_pass_only_by_checksum_collision() => CodecAssert.SurvivesRandomBytes(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
 
     [Fact]
-    public void Any_flipped_bit_of_the_message_is_rejected() => Noise.Flip(CarpFrames.Good(), 34, frame => CarpFrames.Read(frame, out _));
+    public void Any_flipped_bit_of_the_message_is_rejected() => CodecAssert.RejectsBitFlips(CarpFrames.Good(), 34, frame => CarpFrames.Read(frame, out _));
 
     [Fact]
     public void Counter_and_digest_are_bound_to_each_other()
@@ -122,7 +122,7 @@ public sealed class CarpAdvertTests
     {
         var frame = CarpFrames.Good();
         var key = Key();
-        Allocations.AreNone(() => RoundTrip(frame, key));
+        Allocations.AssertNone(() => RoundTrip(frame, key));
     }
 
     private static void RoundTrip(byte[] frame, CarpKey key)

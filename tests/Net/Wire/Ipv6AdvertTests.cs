@@ -16,7 +16,7 @@ public sealed class Ipv6AdvertTests
         { DropReason.WrongProtocol, With(Good(), 20, 58) },
         { DropReason.WrongProtocol, With(Good(), 20, 44) },             // a fragment
         { DropReason.WrongDestination, With(Good(), 53, 0x13) },
-        { DropReason.WrongDestination, With(Good(), 39, 0x05) },        // ff05::12, the site's
+        { DropReason.WrongDestination, With(Good(), 39, 0x05) },        // ff05::12, site-local
         { DropReason.WrongTtl, With(Good(), 21, 254) },
         { DropReason.BadVersion, Ipv6Frames.WithVrrpByte(Good(), 0, 0x21) },
         { DropReason.BadType, Ipv6Frames.WithVrrpByte(Good(), 0, 0x32) },
@@ -25,12 +25,13 @@ public sealed class Ipv6AdvertTests
         { DropReason.BadLength, Ipv6Frames.WithVrrpByte(Good(), 3, 8) },        // 8 IPv4 addresses would have this length
         { DropReason.BadLength, With(Good(), 19, 39) },
         { DropReason.BadChecksum, With(Good(), 93, 1) },
-        { DropReason.BadChecksum, [.. Good()[..20], .. VrrpFrames.WithVrrpByte(Good()[20..], 4, 0)] },      // right without the pseudo header
+        // valid only without the pseudo header
+        { DropReason.BadChecksum, [.. Good()[..20], .. VrrpFrames.WithVrrpByte(Good()[20..], 4, 0)] },
         { DropReason.BadInterval, Ipv6Frames.WithVrrpByte(Good(), 5, 0) },
     };
 
     [Fact]
-    public void Keepalived_is_understood()
+    public void Keepalived_advert_is_parsed()
     {
         Assert.Equal(DropReason.None, VrrpAdvert.TryRead(Keepalived(), out var advert));
         Assert.Equal((51, 100, 5, Source), (advert.Vrid, advert.Priority, advert.IntervalCentiseconds, advert.Source));
@@ -39,7 +40,7 @@ public sealed class Ipv6AdvertTests
     }
 
     [Fact]
-    public void Keepalived_and_we_write_the_same_but_for_the_flow_label()
+    public void Written_frame_matches_keepalived_except_for_the_flow_label()
     {
         var keepalived = Keepalived();
         keepalived.AsSpan(15, 3).Clear();
@@ -60,7 +61,7 @@ public sealed class Ipv6AdvertTests
     }
 
     [Fact]
-    public void Ethernet_padding_is_no_fault() => Assert.Equal(DropReason.None, VrrpAdvert.TryRead([.. Good(), .. new byte[14]], out _));
+    public void Ethernet_padding_is_accepted() => Assert.Equal(DropReason.None, VrrpAdvert.TryRead([.. Good(), .. new byte[14]], out _));
 
     /// <summary>Computed from FreeBSD's carp_hmac_generate with Python's hmac; no peer that speaks CARP over IPv6 runs on Linux.</summary>
     [Fact]
@@ -69,7 +70,7 @@ public sealed class Ipv6AdvertTests
         Convert.ToHexStringLower(Carp(CarpKey()).AsSpan(MessageOffset)));
 
     [Fact]
-    public void Carp_is_believed_with_and_without_the_link_local_address()
+    public void Carp_authenticates_with_and_without_the_link_local_address()
     {
         Assert.True(CarpKey().Accepts(ReadCarp(Carp(CarpKey()))));
         Assert.True(CarpKey().Accepts(ReadCarp(Carp(new CarpKey("love", 42, [Address("2001:db8::100"), 0x0a0101fcu])))));
@@ -80,22 +81,22 @@ public sealed class Ipv6AdvertTests
     [Fact]
     public void Truncation_at_every_length_is_a_short_frame()
     {
-        Noise.Truncate(Good(), frame => VrrpAdvert.TryRead(frame, out _));
-        Noise.Truncate(Carp(CarpKey()), frame => CarpFrames.Read(frame, out _));
+        CodecAssert.RejectsTruncation(Good(), frame => VrrpAdvert.TryRead(frame, out _));
+        CodecAssert.RejectsTruncation(Carp(CarpKey()), frame => CarpFrames.Read(frame, out _));
     }
 
     [Fact]
-    public void Random_bytes_never_throw_and_pass_by_the_odds_of_a_checksum_only()
+    public void Random_bytes_never_throw_and_pass_only_by_checksum_collision()
     {
-        Noise.Randomize(Good(), frame => VrrpAdvert.TryRead(frame, out _));
-        Noise.Randomize(Carp(CarpKey()), frame => CarpFrames.Read(frame, out _));
+        CodecAssert.SurvivesRandomBytes(Good(), frame => VrrpAdvert.TryRead(frame, out _));
+        CodecAssert.SurvivesRandomBytes(Carp(CarpKey()), frame => CarpFrames.Read(frame, out _));
     }
 
     [Fact]
     public void Any_flipped_bit_of_the_message_is_rejected()
     {
-        Noise.Flip(Good(), MessageOffset, frame => VrrpAdvert.TryRead(frame, out _));
-        Noise.Flip(Carp(CarpKey()), MessageOffset, frame => CarpFrames.Read(frame, out _));
+        CodecAssert.RejectsBitFlips(Good(), MessageOffset, frame => VrrpAdvert.TryRead(frame, out _));
+        CodecAssert.RejectsBitFlips(Carp(CarpKey()), MessageOffset, frame => CarpFrames.Read(frame, out _));
     }
 
     [Fact]
@@ -103,7 +104,7 @@ public sealed class Ipv6AdvertTests
     {
         var frame = Good();
         var addresses = new byte[32];
-        Allocations.AreNone(() =>
+        Allocations.AssertNone(() =>
         {
             VrrpAdvert.Write(frame, AdvertPath.ToGroup(Mac, Source), 51, 100, 5, addresses, VrrpChecksum.PseudoHeader);
             if (VrrpAdvert.TryRead(frame, out _) != DropReason.None)

@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Wire;
 /// <summary>Frames over IPv6 that the tests of the codecs start from.</summary>
 internal static class Ipv6Frames
 {
-    /// <summary>Where a message begins, bytes.</summary>
+    /// <summary>The byte offset of the message in a frame.</summary>
     public const int MessageOffset = 54;
 
     public static readonly WireAddress Source = Address("fe80::80a9:2fff:fe8b:2c4a");
@@ -26,7 +26,7 @@ internal static class Ipv6Frames
         "33330000001282a92f8b2c4a86dd6c0a" + "8c0c002870fffe8000000000000080a9" + "2ffffe8b2c4aff020000000000000000"
         + "000000000012313364020005" + "62ddfe80" + "00000000000000000000000001012001" + "0db8000000000000000000000100");
 
-    /// <summary>The same by us.</summary>
+    /// <summary>The same advert, written by our codec.</summary>
     public static byte[] Good(byte vrid = 51)
     {
         var frame = new byte[VrrpAdvert.FrameSize(Source, 2)];
@@ -44,17 +44,17 @@ internal static class Ipv6Frames
         return frame;
     }
 
-    /// <summary>Makes a neighbour advertisement the answer to somebody's question.</summary>
-    public static void Solicit(Span<byte> frame, WireAddress asker)
+    /// <summary>Turns a neighbour advertisement into a reply to a solicitation.</summary>
+    public static void Solicit(Span<byte> frame, WireAddress requester)
     {
         const byte Solicited = 0x40;
         var packet = frame[EthernetHeader.Size..];
-        asker.Write(packet[24..]);
+        requester.Write(packet[24..]);
         var message = frame[MessageOffset..NeighbourAdvert.FrameSize];
         message[4] |= Solicited;
         message[2..4].Clear();
         var sum = InternetChecksum.AddPseudoHeader(
-            WireAddress.Read(packet.Slice(8, WireAddress.V6Size)), asker, NeighbourAdvert.Icmp6, message.Length, InternetChecksum.Add(message));
+            WireAddress.Read(packet.Slice(8, WireAddress.V6Size)), requester, NeighbourAdvert.Icmp6, message.Length, InternetChecksum.Add(message));
         BinaryPrimitives.WriteUInt16BigEndian(message[2..], InternetChecksum.Finish(sum));
     }
 

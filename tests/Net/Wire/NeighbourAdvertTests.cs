@@ -6,21 +6,21 @@ namespace HaActors.Net.Tests.Wire;
 public sealed class NeighbourAdvertTests
 {
     [Fact]
-    public void Keepalived_and_we_write_the_same_frame() => Assert.Equal(Keepalived(), Written());
+    public void Written_frame_matches_keepalived() => Assert.Equal(Keepalived(), Written());
 
     [Fact]
-    public void Router_says_so()
+    public void Router_flag_round_trips()
     {
         Assert.True(NeighbourAdvert.TryRead(Written(router: true), out var advert));
         Assert.Equal(new NeighbourAdvert(Address("fe80::101"), Mac, IsRouter: true, IsSolicited: false, IsOverride: true) { Destination = NeighbourAdvert.AllNodes }, advert);
     }
 
     [Fact]
-    public void Without_the_option_the_sender_of_the_frame_counts()
+    public void Source_mac_is_used_without_the_link_layer_option()
     {
         var frame = Keepalived()[..^8];
         frame[19] -= 8;     // payload length
-        // The option's words less, and the length in the pseudo header too.
+        // Adjust the checksum for the removed option and the shorter length in the pseudo header.
         var sum = 0x791d + 0x0201 + 0x82a9 + 0x2f8b + 0x2c4a + 8;
         sum = (sum & 0xffff) + (sum >> 16);
         (frame[56], frame[57]) = ((byte)(sum >> 8), (byte)sum);
@@ -31,7 +31,7 @@ public sealed class NeighbourAdvertTests
     [Theory]
     [InlineData(13, 0x00)]  // not IPv6
     [InlineData(20, 112)]   // not ICMPv6
-    [InlineData(21, 254)]   // came from afar
+    [InlineData(21, 254)]   // was routed
     [InlineData(54, 135)]   // a solicitation
     [InlineData(55, 1)]     // code
     [InlineData(77, 2)]     // checksum
@@ -54,10 +54,10 @@ public sealed class NeighbourAdvertTests
     }
 
     [Fact]
-    public void Search_goes_to_the_group_of_the_address()
+    public void Solicitation_goes_to_the_solicited_node_group()
     {
         var frame = new byte[NeighbourAdvert.FrameSize];
-        NeighbourAdvert.WriteSearch(frame, Mac, Address("fe80::b"), Address("2001:db8:77::12:3456"));
+        NeighbourAdvert.WriteMulticastSolicitation(frame, Mac, Address("fe80::b"), Address("2001:db8:77::12:3456"));
         Assert.Equal("33:33:ff:12:34:56", $"{MacAddress.Read(frame)}");
         Assert.Equal(Address("ff02::1:ff12:3456"), WireAddress.Read(frame.AsSpan(38, WireAddress.V6Size)));
     }

@@ -11,11 +11,11 @@ public sealed class VlanTagTests
     [InlineData("8100" + "0000" + "0800" + "45c0", "0800" + "45c0")]
     [InlineData("8100" + "e000" + "0800" + "45c0", "0800" + "45c0")]     // the highest priority
     [InlineData("88a8" + "0000" + "0800" + "45c0", "0800" + "45c0")]
-    [InlineData("8100" + "00", "8100" + "00")]                           // cut off: not whole, for the next reader to say
+    [InlineData("8100" + "00", "8100" + "00")]                           // truncated: left for the next parser to reject
     [InlineData("8100" + "000a" + "0806" + "0001", null)]
     [InlineData("8100" + "e001" + "0800" + "45c0", null)]
     [InlineData("88a8" + "0fff" + "0800" + "45c0", null)]
-    public void Tag_of_vlan_0_comes_off_and_other_vlans_are_not_ours(string tagged, string? expected)
+    public void Vlan_0_tag_is_stripped_and_other_vlans_are_ignored(string tagged, string? expected)
     {
         ReadOnlySpan<byte> frame = Convert.FromHexString(Addresses + tagged);
         var isOurs = VlanTag.TryRemove(ref frame, new byte[64]);

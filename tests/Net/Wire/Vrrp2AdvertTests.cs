@@ -28,7 +28,7 @@ public sealed class Vrrp2AdvertTests
         Convert.ToHexStringLower(Frame(password: []).AsSpan(34)));
 
     [Fact]
-    public void Keepalived_is_understood_and_believed()
+    public void Keepalived_advert_is_parsed_and_authenticated()
     {
         Assert.Equal(DropReason.None, Read(Keepalived(), out var advert));
         Assert.Equal((51, 100, 1, Source), (advert.Vrid, advert.Priority, advert.IntervalSeconds, advert.Source.V4));
@@ -37,14 +37,14 @@ public sealed class Vrrp2AdvertTests
     }
 
     [Fact]
-    public void Keepalived_and_we_write_the_same_message() => Assert.Equal(Keepalived()[34..], Frame()[34..]);
+    public void Written_message_matches_keepalived() => Assert.Equal(Keepalived()[34..], Frame()[34..]);
 
     [Theory]
     [InlineData("love", "live")]
     [InlineData("love", "")]
     [InlineData("love", "lovelove")]
     [InlineData("", "love")]
-    public void Other_password_is_not_believed(string sent, string expected)
+    public void Wrong_password_fails_authentication(string sent, string expected)
     {
         Assert.Equal(DropReason.None, Read(Frame(System.Text.Encoding.ASCII.GetBytes(sent)), out var advert));
         Assert.False(advert.IsAuthenticatedBy(System.Text.Encoding.ASCII.GetBytes(expected)));
@@ -52,7 +52,7 @@ public sealed class Vrrp2AdvertTests
     }
 
     [Fact]
-    public void Carp_begins_alike_and_is_told_apart()
+    public void Vrrp2_is_distinguished_from_carp_despite_the_same_first_byte()
     {
         Assert.True(Vrrp2Advert.IsVrrp2(CarpFrames.Good().AsSpan(34)));
         for (var addresses = 1; addresses <= 20; addresses++)
@@ -68,20 +68,20 @@ public sealed class Vrrp2AdvertTests
     public void Each_rule_rejects_with_its_own_reason(DropReason reason, byte[] frame) => Assert.Equal(reason, Read(frame, out _));
 
     [Fact]
-    public void Truncation_at_every_length_is_a_short_frame() => Noise.Truncate(Frame(), frame => Read(frame, out _));
+    public void Truncation_at_every_length_is_a_short_frame() => CodecAssert.RejectsTruncation(Frame(), frame => Read(frame, out _));
 
     [Fact]
-    public void Random_bytes_never_throw_and_pass_by_the_odds_of_a_checksum_only() => Noise.Randomize(Frame(), frame => Read(frame, out _));
+    public void Random_bytes_never_throw_and_pass_only_by_checksum_collision() => CodecAssert.SurvivesRandomBytes(Frame(), frame => Read(frame, out _));
 
     [Fact]
-    public void Any_flipped_bit_of_the_message_is_rejected() => Noise.Flip(Frame(), 34, frame => Read(frame, out _));
+    public void Any_flipped_bit_of_the_message_is_rejected() => CodecAssert.RejectsBitFlips(Frame(), 34, frame => Read(frame, out _));
 
     [Fact]
     public void Writing_reading_and_checking_allocate_nothing()
     {
         var frame = Frame();
         byte[] addresses = [192, 0, 2, 100];
-        Allocations.AreNone(() => RoundTrip(frame, addresses));
+        Allocations.AssertNone(() => RoundTrip(frame, addresses));
     }
 
     private static void RoundTrip(byte[] frame, byte[] addresses)

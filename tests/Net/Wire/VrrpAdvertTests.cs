@@ -49,7 +49,7 @@ public sealed class VrrpAdvertTests
     }
 
     [Fact]
-    public void Keepalived_is_understood()
+    public void Keepalived_advert_is_parsed()
     {
         Assert.Equal(DropReason.None, VrrpAdvert.TryRead(Keepalived(), out var advert));
         Assert.Equal((51, 100, 5, Source), (advert.Vrid, advert.Priority, advert.IntervalCentiseconds, advert.Source.V4));
@@ -57,7 +57,7 @@ public sealed class VrrpAdvertTests
     }
 
     [Fact]
-    public void Keepalived_and_we_write_the_same_message()
+    public void Written_message_matches_keepalived()
     {
         Assert.Equal(Keepalived()[34..], Good(interval: 5)[34..]);
     }
@@ -65,7 +65,7 @@ public sealed class VrrpAdvertTests
     [Theory]
     [InlineData(VrrpChecksum.PseudoHeader)]
     [InlineData(VrrpChecksum.MessageOnly)]
-    public void What_is_written_reads_the_same(VrrpChecksum checksum)
+    public void Advert_round_trips(VrrpChecksum checksum)
     {
         var addresses = Enumerable.Range(0, 4 * 255).Select(i => (byte)i).ToArray();
         var frame = Good(checksum, vrid: 255, priority: 254, interval: VrrpAdvert.MaxIntervalCentiseconds, addresses);
@@ -75,7 +75,7 @@ public sealed class VrrpAdvertTests
     }
 
     [Fact]
-    public void Ethernet_padding_is_no_fault() =>
+    public void Ethernet_padding_is_accepted() =>
         Assert.Equal(DropReason.None, VrrpAdvert.TryRead([.. Good(), .. new byte[14]], out _));
 
     [Theory]
@@ -95,20 +95,20 @@ public sealed class VrrpAdvertTests
     }
 
     [Fact]
-    public void Truncation_at_every_length_is_a_short_frame() => Noise.Truncate(Good(), frame => VrrpAdvert.TryRead(frame, out _));
+    public void Truncation_at_every_length_is_a_short_frame() => CodecAssert.RejectsTruncation(Good(), frame => VrrpAdvert.TryRead(frame, out _));
 
     [Fact]
-    public void Random_bytes_never_throw_and_pass_by_the_odds_of_a_checksum_only() => Noise.Randomize(Good(), frame => VrrpAdvert.TryRead(frame, out _));
+    public void Random_bytes_never_throw_and_pass_only_by_checksum_collision() => CodecAssert.SurvivesRandomBytes(Good(), frame => VrrpAdvert.TryRead(frame, out _));
 
     [Fact]
-    public void Any_flipped_bit_of_the_message_is_rejected() => Noise.Flip(Good(), 34, frame => VrrpAdvert.TryRead(frame, out _));
+    public void Any_flipped_bit_of_the_message_is_rejected() => CodecAssert.RejectsBitFlips(Good(), 34, frame => VrrpAdvert.TryRead(frame, out _));
 
     [Fact]
     public void Writing_and_reading_allocate_nothing()
     {
         var frame = Good();
         byte[] addresses = [192, 0, 2, 100];
-        Allocations.AreNone(() => RoundTrip(frame, addresses));
+        Allocations.AssertNone(() => RoundTrip(frame, addresses));
     }
 
     private static void RoundTrip(byte[] frame, byte[] addresses)

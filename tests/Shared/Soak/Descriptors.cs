@@ -1,10 +1,11 @@
 namespace HaActors.Tests.Shared;
 
-/// <summary>What this process has open.</summary>
+/// <summary>Lists the open descriptors of this process.</summary>
 internal static class Descriptors
 {
     /// <summary>
-    /// Sockets, pipes and the like: number and what it is. Files are left out, as the runtime opens assemblies when it likes.
+    /// Returns the number and target of each socket, pipe and similar descriptor. Files are omitted because the runtime can open assemblies
+    /// at any time.
     /// </summary>
     public static IReadOnlySet<string> Open()
     {

@@ -8,21 +8,21 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Tests.Shared;
 
-/// <summary>What a soak showed.</summary>
-/// <param name="Sessions">Connections that clients made.</param>
-/// <param name="Frontends">Counters at the end.</param>
-/// <param name="Faults">Sentences; none if all is well.</param>
+/// <summary>The result of a soak test.</summary>
+/// <param name="Sessions">The number of connections that clients made.</param>
+/// <param name="Frontends">The final counters.</param>
+/// <param name="Faults">Descriptions of the failures; empty if the test passed.</param>
 internal sealed record SoakReport(long Sessions, ImmutableArray<FrontendCounters> Frontends, ImmutableArray<string> Faults);
 
 /// <summary>
-/// Clients and servers that break off at random, in mode tcp and http, with TLS and without, at a data plane whose pools, settings and sessions
-/// an operator changes all the time. Afterwards everything that was accepted must have ended, once, and nothing may be left.
+/// Runs clients and servers that abort at random, in modes tcp and http, with and without TLS, while an operator keeps changing the data
+/// plane's pools, settings and sessions. Afterwards every accepted connection must have ended exactly once, and nothing may have leaked.
 /// </summary>
-internal sealed class TrafficSoak(int seed, int clientsOfMode)
+internal sealed class TrafficSoak(int seed, int clientsPerMode)
 {
-    private const int ShortPatience = 20;   // milliseconds
+    private const int ShortTimeoutMs = 20;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly string[] Modes = ["tcp", "http", "tcp-tls", "http-tls"];
 
@@ -31,13 +31,13 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
     private readonly List<Socket> _listeners = [];
     private long _connected;
 
-    /// <param name="sessions">So many there are to be; a busy machine takes longer for them.</param>
+    /// <param name="sessions">The minimum number of sessions; a busy machine takes longer to reach it.</param>
     public SoakReport Run(TimeSpan time, long sessions = 0)
     {
-        // The runtime's own descriptors for sockets come with the first one that is used.
+        // The runtime opens its own socket descriptors when the first socket is used.
         using (var first = Listener())
             Connect((IPEndPoint)first.LocalEndPoint!).Dispose();
-        using var authority = new TestAuthority();
+        using var authority = new TestCa();
         var before = Descriptors.Open();
         var faults = ImmutableArray.CreateBuilder<string>();
         ImmutableArray<FrontendCounters> frontends;
@@ -47,21 +47,21 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
             foreach (var each in settings)
                 plane.OpenFrontend(each);
             Thread[] servers = [.. Modes.Take(2).SelectMany((mode, i) => Serve(mode, i))];
-            Pools(plane, Everything);
-            Thread[] clients = [.. settings.SelectMany((each, i) => Enumerable.Range(0, clientsOfMode).Select(n => Start(() => BeClients(each, (i * 1000) + n, authority.Own))))];
-            var operators = Start(() => Meddle(plane, settings));
+            ReplacePools(plane, FullPool);
+            Thread[] clients = [.. settings.SelectMany((each, i) => Enumerable.Range(0, clientsPerMode).Select(n => Start(() => RunClients(each, (i * 1000) + n, authority.RootCertificate))))];
+            var operators = Start(() => Reconfigure(plane, settings));
 
             Thread.Sleep(time);
-            SpinWait.SpinUntil(() => Interlocked.Read(ref _connected) >= sessions, Patience);
+            SpinWait.SpinUntil(() => Interlocked.Read(ref _connected) >= sessions, TestTimeout);
             _clientsStop.Cancel();
             foreach (var each in clients)
                 each.Join();
             operators.Join();
-            Pools(plane, Everything);
-            Await(faults, "all sessions have ended", () => plane.Read().Frontends.All(each => each.Sessions == 0));
-            Await(faults, "every connection was accepted", () => plane.Read().Frontends.Sum(each => each.Total) == Interlocked.Read(ref _connected));
-            Await(faults, "no place at a server is taken", () => plane.Read().Servers.All(each => each is { Sessions: 0, Waiting: 0 }));
-            Await(faults, "no session holds a buffer or a pipe", () => plane.Held() == (0, 0));
+            ReplacePools(plane, FullPool);
+            WaitUntil(faults, "all sessions have ended", () => plane.Read().Frontends.All(each => each.Sessions == 0));
+            WaitUntil(faults, "every connection was accepted", () => plane.Read().Frontends.Sum(each => each.Total) == Interlocked.Read(ref _connected));
+            WaitUntil(faults, "no place at a server is taken", () => plane.Read().Servers.All(each => each is { Sessions: 0, Waiting: 0 }));
+            WaitUntil(faults, "no session holds a buffer or a pipe", () => plane.GetHeldResources() == (0, 0));
             frontends = plane.Read().Frontends;
             foreach (var each in frontends.Where(each => each.Total != each.Outcomes.Sum()))
                 faults.Add($"{each.Frontend}: {each.Total} accepted, {each.Outcomes.Sum()} ended");
@@ -83,16 +83,16 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
         {
             var listener = Listener();
             _listeners.Add(listener);
-            for (var i = 0; i < clientsOfMode; i++)
+            for (var i = 0; i < clientsPerMode; i++)
             {
-                var ends = new SoakEnds(new Random(seed + 10_000 + (index * 1000) + (n * 100) + i));
-                yield return Start(() => BeServers(listener, mode == "tcp" ? ends.Tcp : ends.HttpServer));
+                var peer = new SoakPeer(new Random(seed + 10_000 + (index * 1000) + (n * 100) + i));
+                yield return Start(() => RunServers(listener, mode == "tcp" ? peer.RunTcp : peer.RunHttpServer));
             }
         }
     }
 
-    // Two that live and one that refuses, at one of which sessions queue.
-    private ServerPool Everything(string mode)
+    // Two live servers, one of which queues sessions, and one server that refuses connections.
+    private ServerPool FullPool(string mode)
     {
         var at = mode == "tcp" ? 0 : 2;
         return new ServerPool(mode, BalanceAlgorithm.RoundRobin,
@@ -104,13 +104,13 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
         { Balancing = new() { QueueTimeout = TimeSpan.FromMilliseconds(30) } };
     }
 
-    private static void Pools(DataPlane plane, Func<string, ServerPool> pool)
+    private static void ReplacePools(DataPlane plane, Func<string, ServerPool> pool)
     {
         foreach (var mode in Modes.Take(2))
             plane.ReplacePool(pool(mode));
     }
 
-    private void Meddle(DataPlane plane, FrontendSettings[] settings)
+    private void Reconfigure(DataPlane plane, FrontendSettings[] settings)
     {
         var random = new Random(seed);
         while (!_clientsStop.Token.WaitHandle.WaitOne(30))
@@ -121,25 +121,25 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
                     plane.KillSessions(new SessionFilter(Backend: Modes[random.Next(2)], Server: random.Next(2) == 0 ? "s1" : null));
                     break;
                 case 1:
-                    Pools(plane, mode => Everything(mode) with { Servers = [] });
+                    ReplacePools(plane, mode => FullPool(mode) with { Servers = [] });
                     break;
                 case 2:
-                    Pools(plane, mode => Everything(mode) with { Servers = [Everything(mode).Servers[random.Next(2)]] });
+                    ReplacePools(plane, mode => FullPool(mode) with { Servers = [FullPool(mode).Servers[random.Next(2)]] });
                     break;
                 case 3:
                     plane.OpenFrontend(settings[random.Next(settings.Length)] with { MaxConnections = random.Next(2, 100) });
                     break;
                 default:
-                    Pools(plane, Everything);
+                    ReplacePools(plane, FullPool);
                     break;
             }
         }
     }
 
-    private void BeClients(FrontendSettings frontend, int index, X509Certificate2 authority)
+    private void RunClients(FrontendSettings frontend, int index, X509Certificate2 authority)
     {
         var random = new Random(seed + index);
-        var ends = new SoakEnds(random);
+        var peer = new SoakPeer(random);
         while (!_clientsStop.IsCancellationRequested)
         {
             using var socket = TryConnect(frontend.Binds[0]);
@@ -151,21 +151,21 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
             {
                 if (stream is SslStream tls)
                 {
-                    // On a busy machine nearly all would give up in the handshake, and nothing come after it.
-                    socket.ReceiveTimeout = random.Next(4) == 0 ? ShortPatience : (int)Patience.TotalMilliseconds;
+                    // With the short timeout, nearly all clients on a busy machine would abort in the handshake and never get further.
+                    socket.ReceiveTimeout = random.Next(4) == 0 ? ShortTimeoutMs : (int)TestTimeout.TotalMilliseconds;
                     tls.AuthenticateAsClient(Trusting(authority));
-                    socket.ReceiveTimeout = ShortPatience;
+                    socket.ReceiveTimeout = ShortTimeoutMs;
                 }
 
                 if (frontend.Http is null)
-                    ends.Tcp(stream, socket);
+                    peer.RunTcp(stream, socket);
                 else
-                    ends.HttpClient(stream, socket);
+                    peer.RunHttpClient(stream, socket);
             });
         }
     }
 
-    private void BeServers(Socket listener, Action<Stream, Socket> act)
+    private void RunServers(Socket listener, Action<Stream, Socket> act)
     {
         while (!_serversStop.IsCancellationRequested)
         {
@@ -173,10 +173,10 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
                 continue;
             Try(() =>
             {
-                // Another thread may have been quicker.
+                // Another thread may have accepted the connection first.
                 using var socket = listener.Accept();
                 socket.Blocking = true;
-                socket.ReceiveTimeout = socket.SendTimeout = ShortPatience;
+                socket.ReceiveTimeout = socket.SendTimeout = ShortTimeoutMs;
                 using var stream = new NetworkStream(socket);
                 act(stream, socket);
             });
@@ -195,10 +195,10 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
         }
     }
 
-    private static void Await(ImmutableArray<string>.Builder faults, string what, Func<bool> holds)
+    private static void WaitUntil(ImmutableArray<string>.Builder faults, string what, Func<bool> holds)
     {
-        if (!SpinWait.SpinUntil(() => holds() || Pause(), Patience))
-            faults.Add($"not so after {Patience.TotalSeconds} s: {what}");
+        if (!SpinWait.SpinUntil(() => holds() || Pause(), TestTimeout))
+            faults.Add($"not so after {TestTimeout.TotalSeconds} s: {what}");
     }
 
     private static bool Pause()
@@ -207,7 +207,7 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
         return false;
     }
 
-    private static FrontendSettings Frontend(string mode, TestAuthority authority)
+    private static FrontendSettings Frontend(string mode, TestCa authority)
     {
         var isHttp = mode.StartsWith("http", StringComparison.Ordinal);
         var timeouts = new TrafficTimeouts(TimeSpan.FromSeconds(5), TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(70));
@@ -218,7 +218,7 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
         };
     }
 
-    private static TlsBindSettings Bind(TestAuthority authority)
+    private static TlsBindSettings Bind(TestCa authority)
     {
         var issued = authority.Issue("localhost");
         return new TlsBindSettings([new TlsCertificate(issued.Certificate, issued.Key, ["localhost"], "soak")], [], TlsVersion.Tls12, null, false);
@@ -235,7 +235,7 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
         },
     };
 
-    /// <summary>Null: it was accepted, and reset before this thread came to run again.</summary>
+    /// <summary>Returns null if the connection was accepted and reset before this thread resumed.</summary>
     private static Socket? TryConnect(IPEndPoint endpoint)
     {
         try
@@ -261,8 +261,8 @@ internal sealed class TrafficSoak(int seed, int clientsOfMode)
             throw;
         }
 
-        // Not before: a limit on sending is one on connecting as well.
-        socket.ReceiveTimeout = socket.SendTimeout = ShortPatience;
+        // Set after connecting, because the send timeout also applies to connect.
+        socket.ReceiveTimeout = socket.SendTimeout = ShortTimeoutMs;
         return socket;
     }
 

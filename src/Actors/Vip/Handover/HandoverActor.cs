@@ -9,8 +9,8 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Vip.Handover;
 
 /// <summary>
-/// Carries out planned moves with its counterparts on the other nodes: drives one <see cref="HandoverState"/> per VIP. One per
-/// node, created by the VIP supervisor. A new one goes on where the one before was, except with VIPs that have changed.
+/// Performs planned moves with its counterparts on the other nodes, driving one <see cref="HandoverState"/> per VIP. One per node, created
+/// by the VIP supervisor. A new instance resumes its predecessor's moves, except for VIPs that have changed.
 /// </summary>
 public sealed class HandoverActor : ReceiveActor, IWithTimers
 {
@@ -20,37 +20,37 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
     private readonly PlannedMoves _moves;
     private readonly HandoverServices _services;
     private readonly NodeTimings _timings;
-    private MovePerformer _performer = null!;
-    private StopOffers _offers = null!;
+    private HandoverExecutor _executor = null!;
+    private ShutdownOffers _offers = null!;
 
-    // VIPs that are to be taken from owners whose names this node has not heard yet.
-    private readonly HashSet<string> _sought = [];
+    // VIPs to take whose current owner this node does not know yet.
+    private readonly HashSet<string> _awaitingOwner = [];
 
     private PeerLiveness _peers = PeerLiveness.Unknown;
-    private IActorRef? _endAsker;
+    private IActorRef? _drainRequester;
 
     public HandoverActor(ServiceSettings settings, HandoverServices services, NodeTimings timings)
     {
         (_self, _network, _moves, _services, _timings) = (settings.Node.Name, services.Handover, services.Moves, services, timings);
         _vips = settings.Vips.ToImmutableSortedDictionary(vip => vip.Name, vip => vip, StringComparer.Ordinal);
 
-        Receive<ClusterPicture>(PictureChanged);
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<PeerLiveness>(OnPeersChanged);
-        Receive<VipMessages.VipStateChanged>(StateChanged);
+        Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
         Receive<HandoverMessages.PrepareToTake>(Prepare);
         Receive<HandoverMessages.OfferVips>(offers => _offers.Begin(offers, Sender));
-        Receive<HandoverMessages.OfferVip>(Offered);
-        Receive<HandoverMessages.OfferTaken>(taken => _offers.TakeAnswer(taken));
-        Receive<HandoverMessages.AskHandOver>(ask => Step(ask.Vip, new HandoverEvent.Asked(ask.Attempt, ask.Taker)));
-        Receive<HandoverMessages.HandOverReady>(OwnerAnswered);
-        Receive<HandoverMessages.VipTaken>(Taken);
-        Receive<HandoverMessages.KeepingEnded>(ended => Step(ended.Vip, new HandoverEvent.KeeperGone(ended.Keeper, Usable(ended.Next))));
-        Receive<HandoverMessages.EndKeptConnections>(End);
-        Receive<MoveHappened>(happened => Step(happened.Vip, happened.Event));
-        Receive<CountNow>(count => _performer.Count(count));
-        Receive<OffersTimedOut>(_ => _offers.TimeOut());
-        Receive<EndTimedOut>(_ => EndAll());
-        Receive<AllUndone>(_ => AnswerEnd());
+        Receive<HandoverMessages.OfferVip>(OnOffer);
+        Receive<HandoverMessages.OfferTaken>(taken => _offers.OnReply(taken));
+        Receive<HandoverMessages.AskHandOver>(ask => Step(ask.Vip, new HandoverEvent.HandoverRequested(ask.Attempt, ask.Taker)));
+        Receive<HandoverMessages.HandOverReady>(OnOwnerReply);
+        Receive<HandoverMessages.VipTaken>(OnVipTaken);
+        Receive<HandoverMessages.KeepingEnded>(ended => Step(ended.Vip, new HandoverEvent.PreviousOwnerDone(ended.Keeper, ValidRouteOrNull(ended.Next))));
+        Receive<HandoverMessages.DrainKeptConnections>(OnDrainKeptConnections);
+        Receive<VipHandoverEvent>(handoverEvent => Step(handoverEvent.Vip, handoverEvent.Event));
+        Receive<CountNow>(count => _executor.Count(count));
+        Receive<OffersTimedOut>(_ => _offers.OnTimeout());
+        Receive<KeptDrainTimedOut>(_ => FinishDrain());
+        Receive<NetworkReset>(_ => ReplyDrained());
         Receive<ClusterMessages.Unreadable>(_ => { });
     }
 
@@ -61,12 +61,12 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _performer = new MovePerformer(Context, Timers, _services, _timings, _self, Step);
-        // The taker's limit on our answer, and time for the words to travel.
-        _offers = new StopOffers(_moves, _performer, Timers, _self, _timings.HandoverAskLimit * 1.5, IsKept);
+        _executor = new HandoverExecutor(Context, Timers, _services, _timings, _self, Step);
+        // The new owner's request timeout, plus time for message delivery.
+        _offers = new ShutdownOffers(_moves, _executor, Timers, _self, _timings.HandoverRequestTimeout * 1.5, KeepsConnections);
         var now = _services.Time.GetTimestamp();
-        foreach (var (vip, happened, end) in _moves.Limits)
-            Timers.StartSingleTimer((vip, happened.GetType().Name), new MoveHappened(vip, happened), _services.Time.GetElapsedTime(now, Math.Max(now, end)));
+        foreach (var (vip, handoverEvent, end) in _moves.Deadlines)
+            Timers.StartSingleTimer((vip, handoverEvent.GetType().Name), new VipHandoverEvent(vip, handoverEvent), _services.Time.GetElapsedTime(now, Math.Max(now, end)));
 
         foreach (var (vip, state) in _moves.All.ToArray())
         {
@@ -77,61 +77,61 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>What is set up in the system for the moves of one VIP is right for the other as well.</summary>
+    /// <summary>Whether the kernel state for the moves of one VIP is also valid for the other.</summary>
     private static bool HasSameAddresses(VipSettings a, VipSettings b) =>
         a.Id == b.Id && a.Interface == b.Interface && a.AddressOwner == b.AddressOwner && a.Addresses.SequenceEqual(b.Addresses);
 
     private void Abandon(VipSettings vip, HandoverState state)
     {
-        _moves.Forget(vip.Name);
-        foreach (var effect in HandoverRules.Step(state, new HandoverEvent.Abandoned()).Effects)
-            _performer.Perform(vip, effect);
+        _moves.Remove(vip.Name);
+        foreach (var effect in HandoverStateMachine.Step(state, new HandoverEvent.Abandoned()).Effects)
+            _executor.Perform(vip, effect);
     }
 
-    private void PictureChanged(ClusterPicture picture)
+    private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // After a reload the first pictures are empty: nobody is lost because of that.
-        if (!picture.View.Nodes.ContainsKey(_self))
+        // The first snapshots after a reload are empty, which does not mean that nodes were lost.
+        if (!snapshot.View.Nodes.ContainsKey(_self))
             return;
 
-        var before = _moves.Picture?.View.Nodes ?? picture.View.Nodes;
-        _moves.Picture = picture;
+        var before = _moves.Snapshot?.View.Nodes ?? snapshot.View.Nodes;
+        _moves.Snapshot = snapshot;
         foreach (var node in before.Values)
         {
-            if (!picture.View.Nodes.TryGetValue(node.Name, out var now) || now.Incarnation != node.Incarnation)
+            if (!snapshot.View.Nodes.TryGetValue(node.Name, out var now) || now.Incarnation != node.Incarnation)
             {
                 // A node that has lost only its cluster connections still serves the connections that it kept.
                 if (!_peers.IsAlive(node.Address.Host))
                     StepAll(new HandoverEvent.NodeLost(node.Name));
-                _moves.ForgetTakersOf(node.Name);
+                _moves.ClearAnnouncementsOf(node.Name);
             }
         }
 
         foreach (var (vip, next) in _moves.EndsToRepeat(before.Values))
-            _performer.TellPeers(new HandoverMessages.KeepingEnded(vip, _self, next));
+            _executor.Broadcast(new HandoverMessages.KeepingEnded(vip, _self, next));
 
         _moves.CountReports();
-        foreach (var (vip, keeper) in _moves.FindIdleKeepers())
-            Step(vip, new HandoverEvent.KeeperGone(keeper, null));
+        foreach (var (vip, previousOwner) in _moves.FindIdlePreviousOwners())
+            Step(vip, new HandoverEvent.PreviousOwnerDone(previousOwner, null));
 
         FindOwners();
     }
 
-    /// <summary>The death of a keeper outside the cluster shows only in its heartbeats.</summary>
+    /// <summary>The failure of a previous owner outside the cluster shows only in its heartbeats.</summary>
     private void OnPeersChanged(PeerLiveness peers)
     {
         _peers = peers;
         foreach (var (vip, state) in _moves.All.ToArray())
         {
-            if (state.Route is { } route && peers.HasEnded(route.Address) && _moves.Picture?.View.Nodes.ContainsKey(route.Node) == false)
+            if (state.Route is { } route && peers.HasEnded(route.Address) && _moves.Snapshot?.View.Nodes.ContainsKey(route.Node) == false)
                 Step(vip.Name, new HandoverEvent.NodeLost(route.Node));
         }
     }
 
     private void Prepare(HandoverMessages.PrepareToTake prepare)
     {
-        _sought.Remove(prepare.Vip);
-        if (!IsKept(prepare.Vip) || _moves.Picture?.Foreign().ContainsKey(prepare.Vip) == true)
+        _awaitingOwner.Remove(prepare.Vip);
+        if (!KeepsConnections(prepare.Vip) || _moves.Snapshot?.ExternalMasters().ContainsKey(prepare.Vip) == true)
         {
             Context.Parent.Tell(new HandoverMessages.MayTake(prepare.Vip));
             return;
@@ -139,51 +139,52 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
 
         if (prepare.AwaitOwner && OwnerOf(prepare.Vip) is null)
         {
-            _sought.Add(prepare.Vip);
+            _awaitingOwner.Add(prepare.Vip);
             return;
         }
 
-        Step(prepare.Vip, new HandoverEvent.ToTake(OwnerOf(prepare.Vip), false));
+        Step(prepare.Vip, new HandoverEvent.TakeRequested(OwnerOf(prepare.Vip), false));
     }
 
     private void FindOwners()
     {
-        foreach (var vip in _sought.Where(vip => OwnerOf(vip) is not null).ToArray())
+        foreach (var vip in _awaitingOwner.Where(vip => OwnerOf(vip) is not null).ToArray())
         {
-            _sought.Remove(vip);
-            Step(vip, new HandoverEvent.ToTake(OwnerOf(vip), false));
+            _awaitingOwner.Remove(vip);
+            Step(vip, new HandoverEvent.TakeRequested(OwnerOf(vip), false));
         }
     }
 
-    private void StateChanged(VipMessages.VipStateChanged changed)
+    private void OnVipStateChanged(VipMessages.VipStateChanged changed)
     {
         var isMaster = changed.State == VipState.Master;
-        var taker = _moves.TakerOf(changed.Vip);
+        var newOwner = _moves.AnnouncedOwnerOf(changed.Vip);
         if (changed.State != VipState.Backup)
         {
-            _sought.Remove(changed.Vip);
-            _moves.ForgetTaker(changed.Vip);
+            _awaitingOwner.Remove(changed.Vip);
+            _moves.ClearAnnouncedOwner(changed.Vip);
         }
 
         if (isMaster == _moves[changed.Vip].IsMaster)
             return;
 
         Step(changed.Vip, isMaster ? new HandoverEvent.BecameMaster(changed.OwnerDied) : new HandoverEvent.LeftMaster());
-        if (!isMaster && taker is not null)
-            Step(changed.Vip, new HandoverEvent.KeeperGone(taker.Node, taker.Next));
+        if (!isMaster && newOwner is not null)
+            Step(changed.Vip, new HandoverEvent.PreviousOwnerDone(newOwner.Node, newOwner.Next));
     }
 
-    private void OwnerAnswered(HandoverMessages.HandOverReady ready)
+    private void OnOwnerReply(HandoverMessages.HandOverReady ready)
     {
         if (ready.Route is null && _moves[ready.Vip].Taking is { Step: TakingStep.Asked, IsOffer: false } taking && taking.Attempt == ready.Attempt)
         {
-            // Two nodes took it, one for a moment, and their words came in the other order: the reports, or the other's word, name the owner.
-            if (_moves.TakerOf(ready.Vip)?.Node == taking.Owner)
-                _moves.ForgetTaker(ready.Vip);
+            // Two nodes took the VIP, one only briefly, and their announcements arrived out of order. The reports or the other announcement
+            // identify the owner.
+            if (_moves.AnnouncedOwnerOf(ready.Vip)?.Node == taking.Owner)
+                _moves.ClearAnnouncedOwner(ready.Vip);
 
             if (OwnerOf(ready.Vip) != taking.Owner)
             {
-                _sought.Add(ready.Vip);
+                _awaitingOwner.Add(ready.Vip);
                 FindOwners();
                 return;
             }
@@ -191,75 +192,76 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
 
         Step(ready.Vip, ready.IsNotOwner
             ? new HandoverEvent.NotOwner(ready.Attempt)
-            : new HandoverEvent.OwnerAnswered(ready.Attempt, Usable(ready.Route)));
-        // The network does one thing after the other: once it has counted, the rules are there.
-        if (ready.Attempt == HandoverMessages.HandOverReady.Unasked && _vips.TryGetValue(ready.Vip, out var vip))
+            : new HandoverEvent.OwnerReplied(ready.Attempt, ValidRouteOrNull(ready.Route)));
+        // Network operations run in order, so the rules are installed once the count completes.
+        if (ready.Attempt == HandoverMessages.HandOverReady.Unsolicited && _vips.TryGetValue(ready.Vip, out var vip))
             _network.CountAsync(vip).PipeTo(Sender, Self, success: _ => new HandoverMessages.OfferTaken(ready.Vip, _self));
     }
 
-    private void Taken(HandoverMessages.VipTaken taken)
+    private void OnVipTaken(HandoverMessages.VipTaken taken)
     {
-        var next = Usable(taken.Next);
-        _moves.SetTaker(taken.Vip, taken.Taker, next);
-        // An owner that was held up hears of who stood in for it, and is the owner still: that one goes on serving what it had.
+        var next = ValidRouteOrNull(taken.Next);
+        _moves.SetAnnouncedOwner(taken.Vip, taken.Taker, next);
+        // A stalled owner may learn of a temporary takeover while it is still the owner. The other node then continues to serve its
+        // connections.
         if (!_moves[taken.Vip].IsMaster)
-            Step(taken.Vip, new HandoverEvent.KeeperGone(taken.Taker, next));
+            Step(taken.Vip, new HandoverEvent.PreviousOwnerDone(taken.Taker, next));
         FindOwners();
     }
 
-    private void Step(string vip, HandoverEvent happened)
+    private void Step(string vip, HandoverEvent handoverEvent)
     {
         if (!_vips.TryGetValue(vip, out var settings))
             return;
 
-        (var state, var effects) = HandoverRules.Step(_moves[vip], happened);
+        (var state, var effects) = HandoverStateMachine.Step(_moves[vip], handoverEvent);
         _moves.Set(settings, state);
         foreach (var effect in effects)
-            _performer.Perform(settings, effect);
+            _executor.Perform(settings, effect);
 
-        _offers.AnswerIfSettled();
-        if (_endAsker is not null && !_moves.IsKeeping)
-            EndAll();
+        _offers.ReplyIfDone();
+        if (_drainRequester is not null && !_moves.IsKeeping)
+            FinishDrain();
     }
 
-    private void StepAll(HandoverEvent happened)
+    private void StepAll(HandoverEvent handoverEvent)
     {
         foreach (var vip in _vips.Keys)
-            Step(vip, happened);
+            Step(vip, handoverEvent);
     }
 
-    /// <summary>A route that leads to this node itself, or nowhere, is none.</summary>
-    private KeeperRoute? Usable(KeeperRoute? route) => route is not null && route.Node != _self && route.ToNeighbour() is not null ? route : null;
+    /// <summary>Returns null for a route that is invalid or leads to this node.</summary>
+    private NodeRoute? ValidRouteOrNull(NodeRoute? route) => route is not null && route.Node != _self && route.ToNeighbour() is not null ? route : null;
 
-    /// <summary>From whom a VIP is to be taken; null also when its moves are plain ones.</summary>
+    /// <summary>Returns the node to take a VIP from. Null if none is known or the VIP's moves keep no connections.</summary>
     private string? OwnerOf(string vip) =>
-        IsKept(vip) && (_moves.TakerOf(vip)?.Node ?? _moves.Picture?.Owners().GetValueOrDefault(vip)) is { } owner && owner != _self ? owner : null;
+        KeepsConnections(vip) && (_moves.AnnouncedOwnerOf(vip)?.Node ?? _moves.Snapshot?.Owners().GetValueOrDefault(vip)) is { } owner && owner != _self ? owner : null;
 
-    /// <summary>Whether connections to the VIP outlast its moves.</summary>
-    private bool IsKept(string vip) => _vips.TryGetValue(vip, out var settings) && settings.MovesConnections;
+    /// <summary>Whether connections to the VIP survive its moves.</summary>
+    private bool KeepsConnections(string vip) => _vips.TryGetValue(vip, out var settings) && settings.MovesConnections;
 
     /// <summary>Another node is stopping and offers a VIP.</summary>
-    private void Offered(HandoverMessages.OfferVip offer)
+    private void OnOffer(HandoverMessages.OfferVip offer)
     {
         if (!_offers.TryDecline(offer))
-            Step(offer.Vip, new HandoverEvent.ToTake(offer.Owner, true));
+            Step(offer.Vip, new HandoverEvent.TakeRequested(offer.Owner, true));
     }
 
-    private void End(HandoverMessages.EndKeptConnections end)
+    private void OnDrainKeptConnections(HandoverMessages.DrainKeptConnections end)
     {
-        _endAsker = Sender;
-        Timers.StartSingleTimer(nameof(EndTimedOut), EndTimedOut.Instance, end.Limit);
+        _drainRequester = Sender;
+        Timers.StartSingleTimer(nameof(KeptDrainTimedOut), KeptDrainTimedOut.Instance, end.Limit);
         if (!_moves.IsKeeping)
-            EndAll();
+            FinishDrain();
     }
 
-    /// <summary>What is left is ended, and its end told to the others, before the system is put back.</summary>
-    private void EndAll()
+    /// <summary>Ends the remaining connections and notifies the peers, then resets the kernel state.</summary>
+    private void FinishDrain()
     {
-        if (!Timers.IsTimerActive(nameof(EndTimedOut)) && !_moves.IsKeeping)
+        if (!Timers.IsTimerActive(nameof(KeptDrainTimedOut)) && !_moves.IsKeeping)
             return;
 
-        Timers.Cancel(nameof(EndTimedOut));
+        Timers.Cancel(nameof(KeptDrainTimedOut));
         foreach (var (vip, state) in _moves.All.Where(move => move.State.Keeping is not null).ToArray())
         {
             Step(vip.Name, state.Keeping!.IsDraining
@@ -267,22 +269,22 @@ public sealed class HandoverActor : ReceiveActor, IWithTimers
                 : new HandoverEvent.KeepingTimedOut(state.Keeping.Attempt));
         }
 
-        _network.ResetAsync().PipeTo(Self, success: () => AllUndone.Instance);
+        _network.ResetAsync().PipeTo(Self, success: () => NetworkReset.Instance);
     }
 
-    private void AnswerEnd()
+    private void ReplyDrained()
     {
-        _endAsker?.Tell(HandoverMessages.KeptConnectionsEnded.Instance);
-        _endAsker = null;
+        _drainRequester?.Tell(HandoverMessages.KeptConnectionsDrained.Instance);
+        _drainRequester = null;
     }
 
-    private sealed class EndTimedOut : INodeMessage
+    private sealed class KeptDrainTimedOut : INodeMessage
     {
-        public static readonly EndTimedOut Instance = new();
+        public static readonly KeptDrainTimedOut Instance = new();
     }
 
-    private sealed class AllUndone : INodeMessage
+    private sealed class NetworkReset : INodeMessage
     {
-        public static readonly AllUndone Instance = new();
+        public static readonly NetworkReset Instance = new();
     }
 }

@@ -13,51 +13,52 @@ using HaActors.Net.Wire;
 namespace HaActors.Actors.Vip.Spread;
 
 /// <summary>
-/// Has this node take its part of the VIPs that all nodes serve, and hand out the rest when it owns them. Every node deals the same slots from what the cluster
-/// reports. One per node where there are such VIPs, created by the VIP supervisor. Stopping it changes nothing; a new one goes on from the <see cref="SpreadBook"/>.
+/// Serves this node's share of the spread VIPs, and distributes the other shares when it owns them. Every node computes the same slots from
+/// the cluster's reports. One per node that has spread VIPs, created by the VIP supervisor. Stopping it changes nothing; a new instance
+/// resumes from the <see cref="SpreadState"/>.
 /// </summary>
 public sealed class SpreadActor : ReceiveActor, IWithTimers
 {
-    // The kernel ends by itself that this node receives, should neither this process nor its guard be there to do so.
+    // After this time the kernel stops receiving automatically, in case neither this process nor its guard can stop it.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly LifeSigns _lives;
+    private readonly SpreadLiveness _liveness;
     private readonly string _self;
     private readonly SpreadServices _services;
     private readonly NodeTimings _timings;
-    private readonly SpreadBook _book;
-    private readonly Dictionary<string, string> _told = [];
-    private readonly HashSet<string> _ready = [];       // VIPs whose rules are in force, or cannot be
-    private readonly HashSet<string> _awaited = [];     // VIPs that this node is to own once they are
-    private ClusterPicture? _picture;
+    private readonly SpreadState _state;
+    private readonly Dictionary<string, string> _lastReported = [];
+    private readonly HashSet<string> _ready = [];       // VIPs whose rules are installed, or cannot be
+    private readonly HashSet<string> _awaited = [];     // VIPs that this node will own once they are ready
+    private ClusterSnapshot? _snapshot;
     private IDisposable? _watch;
 
     public SpreadActor(ServiceSettings settings, SpreadServices services, NodeTimings timings)
     {
-        (_self, _services, _timings, _book) = (settings.Node.Name, services, timings, services.Book);
-        _lives = new LifeSigns(services.Time, timings.StallTimeout);
+        (_self, _services, _timings, _state) = (settings.Node.Name, services, timings, services.Book);
+        _liveness = new SpreadLiveness(services.Time, timings.StallTimeout);
         var vips = settings.Vips.Where(vip => vip.Spread != VipSpread.None).ToDictionary(vip => vip.Name);
-        foreach (var gone in _book.Vips.Values.Where(known => !vips.TryGetValue(known.Vip.Name, out var vip) || !IsSame(vip, known.Vip)).ToList())
+        foreach (var gone in _state.Vips.Values.Where(known => !vips.TryGetValue(known.Vip.Name, out var vip) || !HasSameKernelState(vip, known.Vip)).ToList())
             Leave(gone.Vip);
         foreach (var vip in vips.Values)
         {
-            if (!_book.Vips.TryAdd(vip.Name, new SpreadBook.Entry(vip)))
-                _book.Vips[vip.Name].Vip = vip;
+            if (!_state.Vips.TryAdd(vip.Name, new SpreadState.Entry(vip)))
+                _state.Vips[vip.Name].Vip = vip;
         }
 
-        Receive<ClusterPicture>(PictureChanged);
-        Receive<VipMessages.NodeDisconnected>(Disconnected);
-        Receive<LifeHeard>(heard => Hear(heard.Life));
+        Receive<ClusterSnapshot>(OnSnapshot);
+        Receive<VipMessages.NodeDisconnected>(OnDisconnected);
+        Receive<LivenessChanged>(heard => OnLivenessChanged(heard.Life));
         Receive<HandoverMessages.PrepareToTake>(prepare => Prepare(prepare.Vip));
-        Receive<Join>(_ => JoinAll());
-        Receive<Joined>(SeatTaken);
-        Receive<Installed>(RulesInForce);
-        Receive<DoubtOver>(_ => DealAll());
+        Receive<EnableReceive>(_ => EnableReceiveAll());
+        Receive<ReceiveEnabled>(OnReceiveEnabled);
+        Receive<Installed>(OnRulesInstalled);
+        Receive<SuspicionExpired>(_ => AssignAll());
         Receive<Settled>(Settle);
         Receive<Count>(_ => CountAll());
-        Receive<Counted>(Note);
-        Receive<DrainOver>(over => Change(over.Vip, entry => entry.Forget()));
+        Receive<Counted>(OnCounted);
+        Receive<DrainElapsed>(over => Change(over.Vip, entry => entry.DropHistory()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -68,316 +69,317 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         var self = Self;
-        _watch = _services.Redundancy.WatchNodes(life => self.Tell(new LifeHeard(life)));
-        foreach (var entry in _book.Vips.Values.Where(entry => entry.Duties is not null))
+        _watch = _services.Redundancy.WatchNodes(life => self.Tell(new LivenessChanged(life)));
+        foreach (var entry in _state.Vips.Values.Where(entry => entry.Assignment is not null))
             StartTimers(entry);
-        Timers.StartPeriodicTimer(nameof(Join), Join.Instance, TimeSpan.Zero, _timings.SeatInterval);
-        Timers.StartPeriodicTimer(nameof(Count), Count.Instance, _timings.SeatCountInterval);
+        Timers.StartPeriodicTimer(nameof(EnableReceive), EnableReceive.Instance, TimeSpan.Zero, _timings.SpreadRefreshInterval);
+        Timers.StartPeriodicTimer(nameof(Count), Count.Instance, _timings.SpreadCountInterval);
     }
 
     protected override void PostStop() => _watch?.Dispose();
 
-    /// <summary>What is set up in the system for one is right for the other as well.</summary>
-    private static bool IsSame(VipSettings a, VipSettings b) =>
+    /// <summary>Whether the kernel state of one VIP is also valid for the other.</summary>
+    private static bool HasSameKernelState(VipSettings a, VipSettings b) =>
         (a.Id, a.Interface, a.Spread, a.IsV6) == (b.Id, b.Interface, b.Spread, b.IsV6) && a.Addresses.SequenceEqual(b.Addresses);
 
     private void Leave(VipSettings vip)
     {
-        _book.Vips.Remove(vip.Name);
-        _book.Seats = [.. _book.Seats.Where(seat => seat.Vip != vip.Name)];
-        _services.Handover.GatherAsync(vip);
+        _state.Vips.Remove(vip.Name);
+        _state.Members = [.. _state.Members.Where(member => member.Vip != vip.Name)];
+        _services.Handover.StopSpreadAsync(vip);
     }
 
-    private void JoinAll()
+    private void EnableReceiveAll()
     {
-        foreach (var entry in _book.Vips.Values)
-            _services.Handover.KeepAsync(entry.Vip, Lifetime).PipeTo(Self, success: own => new Joined(entry.Vip.Name, own));
+        foreach (var entry in _state.Vips.Values)
+            _services.Handover.KeepAsync(entry.Vip, Lifetime).PipeTo(Self, success: own => new ReceiveEnabled(entry.Vip.Name, own));
     }
 
     private void CountAll()
     {
-        foreach (var seat in _book.Seats)
+        foreach (var member in _state.Members)
         {
-            if (_book.Vips.TryGetValue(seat.Vip, out var entry))
-                _services.Handover.CountAsync(entry.Vip).PipeTo(Self, success: connections => new Counted(seat.Vip, connections));
+            if (_state.Vips.TryGetValue(member.Vip, out var entry))
+                _services.Handover.CountAsync(entry.Vip).PipeTo(Self, success: connections => new Counted(member.Vip, connections));
         }
     }
 
-    /// <summary>The node's next regular report has it.</summary>
-    private void Note(Counted counted) =>
-        _book.Seats = [.. _book.Seats.Select(seat => seat.Vip == counted.Vip ? seat with { Connections = counted.Connections } : seat)];
+    /// <summary>Stores the count for the node's next regular report.</summary>
+    private void OnCounted(Counted counted) =>
+        _state.Members = [.. _state.Members.Select(member => member.Vip == counted.Vip ? member with { Connections = counted.Connections } : member)];
 
-    private void SeatTaken(Joined joined)
+    private void OnReceiveEnabled(ReceiveEnabled joined)
     {
-        if (!_book.Vips.TryGetValue(joined.Vip, out var entry))
+        if (!_state.Vips.TryGetValue(joined.Vip, out var entry))
             return;
-        var before = _book.Seats.FirstOrDefault(known => known.Vip == joined.Vip);
-        var seat = joined.At is { } at && Reaches(entry.Vip, at)
-            ? new ClusterMessages.Seat(joined.Vip, KeeperRoute.From(_self, at), (long)at.Mac.Value)
+        var before = _state.Members.FirstOrDefault(known => known.Vip == joined.Vip);
+        var member = joined.At is { } at && Reaches(entry.Vip, at)
+            ? new ClusterMessages.SpreadMember(joined.Vip, NodeRoute.From(_self, at), (long)at.Mac.Value)
             {
-                Table = entry.Table,
+                Table = entry.InstalledStamp,
                 Tables = entry.Tables,
                 Connections = before?.Connections ?? 0,
                 Doubts = before?.Doubts,
                 HeardDoubts = before?.HeardDoubts,
             }
             : null;
-        if (seat is null)
+        if (member is null)
         {
-            // Without a seat there are no rules to wait for.
-            Ready(joined.Vip);
-            Timers.StartSingleTimer(nameof(SeatTaken), Join.Instance, _timings.SeatRetry);
+            // A node that cannot receive has no rules to wait for.
+            MarkReady(joined.Vip);
+            Timers.StartSingleTimer(nameof(OnReceiveEnabled), EnableReceive.Instance, _timings.SpreadRetryInterval);
         }
 
-        if (seat != before)
-            Report(joined.Vip, seat);
+        if (member != before)
+            Report(joined.Vip, member);
     }
 
-    private void Report(string vip, ClusterMessages.Seat? seat)
+    private void Report(string vip, ClusterMessages.SpreadMember? member)
     {
-        _book.Seats = [.. _book.Seats.Where(known => known.Vip != vip), .. seat is null ? [] : new[] { seat }];
-        Context.Parent.Tell(SpreadMessages.SeatsChanged.Instance);
+        _state.Members = [.. _state.Members.Where(known => known.Vip != vip), .. member is null ? [] : new[] { member }];
+        Context.Parent.Tell(SpreadMessages.SpreadMembersChanged.Instance);
     }
 
-    /// <summary>Whether a node can be handed packets to all addresses of a VIP that can be at several nodes.</summary>
+    /// <summary>Whether packets for all of the VIP's addresses that can be spread can be forwarded to a node.</summary>
     private static bool Reaches(VipSettings vip, Neighbour at) => vip.Addresses.All(address =>
         address.Address.IsIPv6LinkLocal || (WireAddress.From(address.Address).IsV4 ? at.Address : at.LinkLocal) is not null);
 
-    private void PictureChanged(ClusterPicture picture)
+    private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // After a reload the first pictures are empty, and in a partition that ends this node's part of the cluster nobody is lost because of that.
-        if (!picture.View.SelfIsUp || !picture.IsSettled())
+        // The first snapshots after a reload are empty, as are those after a partition has shut down this node's side. Neither means that
+        // nodes were lost.
+        if (!snapshot.View.SelfIsUp || !snapshot.IsSettled())
             return;
-        _picture = picture;
-        DealAll();
+        _snapshot = snapshot;
+        AssignAll();
     }
 
-    private void Disconnected(VipMessages.NodeDisconnected gone)
+    private void OnDisconnected(VipMessages.NodeDisconnected gone)
     {
-        _lives.Close(gone.Node);
-        var places = _book.Vips.Values.Select(entry => entry.Nodes.GetValueOrDefault(gone.Node)).Select(at => at?.Address ?? at?.LinkLocal).OfType<IPAddress>();
-        foreach (var address in gone.IsSudden ? places.Distinct() : [])
+        _liveness.OnConnectionClosed(gone.Node);
+        var addresses = _state.Vips.Values.Select(entry => entry.Nodes.GetValueOrDefault(gone.Node)).Select(at => at?.Address ?? at?.LinkLocal).OfType<IPAddress>();
+        foreach (var address in gone.IsSudden ? addresses.Distinct() : [])
             _services.Redundancy.SuspectNode(address);
-        DealAll();
+        AssignAll();
     }
 
-    private void Hear(NodeLife life)
+    private void OnLivenessChanged(NodeLiveness life)
     {
-        _lives.Hear(life);
+        _liveness.Update(life);
         if (life.Phase == PeerPhase.Stalled)
-            Timers.StartSingleTimer((nameof(PeerPhase.Stalled), life.Addresses[0]), DoubtOver.Instance, _timings.StallTimeout * 1.1);
+            Timers.StartSingleTimer((nameof(PeerPhase.Stalled), life.Addresses[0]), SuspicionExpired.Instance, _timings.StallTimeout * 1.1);
         if (life.HasEnded)
         {
-            // The system has given its slots away, whatever this actor knows of the cluster yet.
-            foreach (var entry in _book.Vips.Values)
-                (entry.Rules, entry.World) = (null, "");
+            // The node's slots have already been failed over in the kernel, regardless of this actor's view of the cluster.
+            foreach (var entry in _state.Vips.Values)
+                (entry.Rules, entry.InputKey) = (null, "");
         }
 
-        DealAll();
+        AssignAll();
     }
 
-    private void DealAll()
+    private void AssignAll()
     {
-        if (_picture is not { } picture)
+        if (_snapshot is not { } snapshot)
             return;
-        foreach (var entry in _book.Vips.Values)
-            Deal(entry, picture);
+        foreach (var entry in _state.Vips.Values)
+            Assign(entry, snapshot);
     }
 
-    private void Deal(SpreadBook.Entry entry, ClusterPicture picture)
+    private void Assign(SpreadState.Entry entry, ClusterSnapshot snapshot)
     {
-        foreach (var node in picture.View.Nodes.Keys.Where(node => node != _self))
+        foreach (var node in snapshot.View.Nodes.Keys.Where(node => node != _self))
         {
-            if (SpreadMembers.SeatOf(entry.Vip.Name, picture, node)?.ToNeighbour() is { } at)
+            if (SpreadMembers.ReportedMemberOf(entry.Vip.Name, snapshot, node)?.ToNeighbour() is { } at)
                 entry.Nodes[node] = at;
         }
 
-        Watch(entry, Accepts);
-        foreach (var node in entry.Nodes.Keys.Where(node => !picture.View.Nodes.ContainsKey(node) && StandingOf(node) == Standing.Gone).ToList())
-            _ = entry.Nodes.Remove(node) && entry.Silent.Remove(node);
+        TrackSilentNodes(entry, Accepts);
+        foreach (var node in entry.Nodes.Keys.Where(node => !snapshot.View.Nodes.ContainsKey(node) && SyncStateOf(node) == PeerSyncState.Gone).ToList())
+            _ = entry.Nodes.Remove(node) && entry.SilentSince.Remove(node);
 
-        var members = SpreadMembers.Of(entry.Vip, picture, Accepts);
-        var doubted = picture.View.Nodes.Keys.Where(node => node != _self)
-            .SelectMany(node => SpreadMembers.SeatOf(entry.Vip.Name, picture, node) is { } seat ? entry.Doubts.Take(_self, node, seat) : []).ToList();
-        // Pictures come many times a second.
-        var world = $"{string.Join(' ', members)} {string.Join(' ', entry.Nodes.Select(node => $"{node} {StandingOf(node.Key)} {SpreadMembers.SeatOf(entry.Vip.Name, picture, node.Key)?.Table}"))}";
-        if (world == entry.World && doubted.Count == 0 && _told.ContainsKey(entry.Vip.Name))
+        var members = SpreadMembers.Of(entry.Vip, snapshot, Accepts);
+        var suspected = snapshot.View.Nodes.Keys.Where(node => node != _self)
+            .SelectMany(node => SpreadMembers.ReportedMemberOf(entry.Vip.Name, snapshot, node) is { } seat ? entry.Suspicions.Merge(_self, node, seat) : []).ToList();
+        // Skips unchanged input, because snapshots arrive many times a second.
+        var inputKey = $"{string.Join(' ', members)} {string.Join(' ', entry.Nodes.Select(node => $"{node} {SyncStateOf(node.Key)} {SpreadMembers.ReportedMemberOf(entry.Vip.Name, snapshot, node.Key)?.Table}"))}";
+        if (inputKey == entry.InputKey && suspected.Count == 0 && _lastReported.ContainsKey(entry.Vip.Name))
             return;
-        entry.World = world;
+        entry.InputKey = inputKey;
         var weights = members.Where(member => member.Fault is null).ToImmutableDictionary(member => member.Name, member => member.Weight);
-        if (entry.Incarnation != picture.View.Nodes[_self].Incarnation)
+        if (entry.Incarnation != snapshot.View.Nodes[_self].Incarnation)
         {
-            // It has been out of the cluster, and others have served its slots meanwhile, unless all came here.
-            if (picture.Owners().GetValueOrDefault(entry.Vip.Name) != _self)
-                entry.Duties = null;
-            entry.Incarnation = picture.View.Nodes[_self].Incarnation;
+            // This node was outside the cluster, so others have served its slots, unless it owned the VIP and received all packets.
+            if (snapshot.Owners().GetValueOrDefault(entry.Vip.Name) != _self)
+                entry.Assignment = null;
+            entry.Incarnation = snapshot.View.Nodes[_self].Incarnation;
         }
 
-        var isNew = entry.Duties is null;
+        var isNew = entry.Assignment is null;
         if (isNew)
-            entry.Begin(_self, TablesOfOthers(entry.Vip.Name, picture), node => SpreadMembers.SeatOf(entry.Vip.Name, picture, node) is { Table: not 0 });
-        // Another node may have had others begin connections in slots of a living one: they have held these for a moment. The tables that a new node begins with
-        // have it already.
-        foreach (var node in doubted.Where(node => !isNew && weights.ContainsKey(node)))
-            entry.Deal(weights.Remove(node), _ => Standing.Present);
-        var dealt = SlotTable.Deal(weights);
-        if (SlotTable.StampOf(dealt) is var stamp && stamp != entry.Dealt)
-            (entry.DealtBefore, entry.Dealt) = (entry.Dealt, stamp);
-        if (isNew || doubted.Count > 0 || !entry.Duties!.IsAs(dealt))
+            entry.Initialize(_self, TablesOfOwner(entry.Vip.Name, snapshot), node => SpreadMembers.ReportedMemberOf(entry.Vip.Name, snapshot, node) is { Table: not 0 });
+        // A peer that suspected a live node may have sent new connections in its slots to other nodes, which thus held those slots briefly.
+        // A new node's initial tables already include this.
+        foreach (var node in suspected.Where(node => !isNew && weights.ContainsKey(node)))
+            entry.Assign(weights.Remove(node), _ => PeerSyncState.Present);
+        var assigned = SlotTable.Assign(weights);
+        if (SlotTable.StampOf(assigned) is var stamp && stamp != entry.AssignedStamp)
+            (entry.PreviousStamp, entry.AssignedStamp) = (entry.AssignedStamp, stamp);
+        if (isNew || suspected.Count > 0 || !entry.Assignment!.Matches(assigned))
             StartTimers(entry);
-        entry.Deal(weights, StandingOf);
-        entry.Informed = entry.Nodes.Keys.Where(node => StandingOf(node) == Standing.Informed).ToHashSet();
-        Tell(entry.Vip.Name, members, entry.Duties!.Sent);
+        entry.Assign(weights, SyncStateOf);
+        entry.Informed = entry.Nodes.Keys.Where(node => SyncStateOf(node) == PeerSyncState.Informed).ToHashSet();
+        ReportShares(entry.Vip.Name, members, entry.Assignment!.Targets);
         Install(entry);
 
-        bool Lives(string node) => node == _self || _lives.Lives(node, entry.Nodes.GetValueOrDefault(node), picture);
+        bool IsAlive(string node) => node == _self || _liveness.IsAlive(node, entry.Nodes.GetValueOrDefault(node), snapshot);
 
-        bool Accepts(string node) => Lives(node) && !_lives.HasStalled(entry.Nodes.GetValueOrDefault(node));
+        bool Accepts(string node) => IsAlive(node) && !_liveness.HasStalled(entry.Nodes.GetValueOrDefault(node));
 
-        Standing StandingOf(string node) =>
-            Lives(node) ? !Accepts(node) ? Standing.Doubtful
-                : SpreadMembers.SeatOf(entry.Vip.Name, picture, node) is not { } seat ? Standing.Present
-                : seat.Table == entry.Dealt && entry.Doubts.IsHeard(_self, node, seat) ? Standing.Informed
-                : seat.Table != 0 && seat.Table == entry.DealtBefore ? Standing.Prepared
-                : Standing.Present
-            : entry.Silent.TryGetValue(node, out var since) && _services.Time.GetElapsedTime(since) < _timings.LossDoubt ? Standing.Doubtful : Standing.Gone;
+        PeerSyncState SyncStateOf(string node) =>
+            IsAlive(node) ? !Accepts(node) ? PeerSyncState.Doubtful
+                : SpreadMembers.ReportedMemberOf(entry.Vip.Name, snapshot, node) is not { } seat ? PeerSyncState.Present
+                : seat.Table == entry.AssignedStamp && entry.Suspicions.IsAcknowledged(_self, node, seat) ? PeerSyncState.Informed
+                : seat.Table != 0 && seat.Table == entry.PreviousStamp ? PeerSyncState.Prepared
+                : PeerSyncState.Present
+            : entry.SilentSince.TryGetValue(node, out var since) && _services.Time.GetElapsedTime(since) < _timings.SuspicionGrace ? PeerSyncState.Doubtful : PeerSyncState.Gone;
     }
 
-    private void Watch(SpreadBook.Entry entry, Func<string, bool> lives)
+    private void TrackSilentNodes(SpreadState.Entry entry, Func<string, bool> isAlive)
     {
         foreach (var node in entry.Nodes.Keys)
         {
-            if (lives(node))
+            if (isAlive(node))
             {
-                entry.Silent.Remove(node);
+                entry.SilentSince.Remove(node);
             }
-            else if (entry.Silent.TryAdd(node, _services.Time.GetTimestamp()))
+            else if (entry.SilentSince.TryAdd(node, _services.Time.GetTimestamp()))
             {
-                entry.Doubts.Raise(node, _services.Time.GetUtcNow().ToUnixTimeMilliseconds());
-                Timers.StartSingleTimer((nameof(DoubtOver), node), DoubtOver.Instance, _timings.LossDoubt * 1.1);
+                entry.Suspicions.Raise(node, _services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+                Timers.StartSingleTimer((nameof(SuspicionExpired), node), SuspicionExpired.Instance, _timings.SuspicionGrace * 1.1);
             }
         }
     }
 
     /// <summary>
-    /// How a VIP was dealt until now, as its owner says. Before there is an owner, the one that is to be has begun to serve alone by the time that others know
-    /// their slots.
+    /// Returns the VIP's tables so far, as its owner reports them. Without an owner, the planned owner is assumed to serve alone until the
+    /// others know their slots.
     /// </summary>
-    private ImmutableArray<ImmutableDictionary<string, int>> TablesOfOthers(string vip, ClusterPicture picture)
+    private ImmutableArray<ImmutableDictionary<string, int>> TablesOfOwner(string vip, ClusterSnapshot snapshot)
     {
         var none = ImmutableDictionary<string, int>.Empty;
-        var owner = picture.Owners().GetValueOrDefault(vip) ?? picture.Plan.Rankings.GetValueOrDefault(vip)?.Nodes.FirstOrDefault();
+        var owner = snapshot.Owners().GetValueOrDefault(vip) ?? snapshot.Plan.Rankings.GetValueOrDefault(vip)?.Nodes.FirstOrDefault();
         return owner is null ? [none]
-            : owner != _self && SpreadMembers.SeatOf(vip, picture, owner)?.Tables is { IsEmpty: false } tables ? tables
+            : owner != _self && SpreadMembers.ReportedMemberOf(vip, snapshot, owner)?.Tables is { IsEmpty: false } tables ? tables
             : [none.Add(owner, 1)];
     }
 
-    private void StartTimers(SpreadBook.Entry entry)
+    private void StartTimers(SpreadState.Entry entry)
     {
-        Timers.StartSingleTimer((nameof(Settled), entry.Vip.Name), new Settled(entry.Vip.Name), _timings.SlotsSettle);
-        Timers.StartSingleTimer((nameof(DrainOver), entry.Vip.Name), new DrainOver(entry.Vip.Name), entry.Vip.DrainTimeout);
+        Timers.StartSingleTimer((nameof(Settled), entry.Vip.Name), new Settled(entry.Vip.Name), _timings.SlotSettleTime);
+        Timers.StartSingleTimer((nameof(DrainElapsed), entry.Vip.Name), new DrainElapsed(entry.Vip.Name), entry.Vip.DrainTimeout);
     }
 
     private void Settle(Settled settled)
     {
         // A node without any rules would reset the connections of others.
-        if (_picture is { } picture && picture.View.Nodes.Keys.Any(node => node != _self && SpreadMembers.SeatOf(settled.Vip, picture, node) is { Table: 0 }))
-            Timers.StartSingleTimer((nameof(Settled), settled.Vip), settled, _timings.SlotsSettle);
+        if (_snapshot is { } snapshot && snapshot.View.Nodes.Keys.Any(node => node != _self && SpreadMembers.ReportedMemberOf(settled.Vip, snapshot, node) is { Table: 0 }))
+            Timers.StartSingleTimer((nameof(Settled), settled.Vip), settled, _timings.SlotSettleTime);
         else
-            Change(settled.Vip, entry => entry.Duties = entry.Duties!.Settle());
+            Change(settled.Vip, entry => entry.Assignment = entry.Assignment!.Settle());
     }
 
-    private void Change(string vip, Action<SpreadBook.Entry> change)
+    private void Change(string vip, Action<SpreadState.Entry> change)
     {
-        if (!_book.Vips.TryGetValue(vip, out var entry) || entry.Duties is null)
+        if (!_state.Vips.TryGetValue(vip, out var entry) || entry.Assignment is null)
             return;
         change(entry);
         Install(entry);
     }
 
-    private void Tell(string vip, ImmutableArray<SpreadMembers.Member> members, ImmutableArray<string> sent)
+    private void ReportShares(string vip, ImmutableArray<SpreadMembers.Member> members, ImmutableArray<string> sent)
     {
         var counts = sent.CountBy(node => node).ToDictionary();
         var shares = members.Select(member => new SpreadMessages.SlotShare(member.Name, counts.GetValueOrDefault(member.Name), member.Fault)).ToImmutableArray();
         var text = string.Join(", ", shares.Select(share => share.Slots > 0 || share.Fault is null ? $"{share.Node} {share.Slots}" : $"{share.Node} none, as it {share.Fault}"));
-        if (_told.GetValueOrDefault(vip) == text)
+        if (_lastReported.GetValueOrDefault(vip) == text)
             return;
         _log.Info("{0}: slots of the nodes: {1}", vip, text);
-        _told[vip] = text;
-        Context.Parent.Tell(new SpreadMessages.SlotsDealt(vip, shares));
+        _lastReported[vip] = text;
+        Context.Parent.Tell(new SpreadMessages.SlotsAssigned(vip, shares));
     }
 
-    private void Install(SpreadBook.Entry entry)
+    private void Install(SpreadState.Entry entry)
     {
-        var (table, heard) = (entry.Dealt, entry.Doubts.Heard);
+        var (table, heard) = (entry.AssignedStamp, entry.Suspicions.Received);
         var names = entry.Nodes.Keys.Order(StringComparer.Ordinal).ToList();
-        var rules = new SlotRules(
-            [.. entry.Duties!.Sent.Select(node => names.IndexOf(node))],
-            [.. entry.Duties.Formers.Select(node => names.IndexOf(node))],
+        var rules = new SlotRouting(
+            [.. entry.Assignment!.Targets.Select(node => names.IndexOf(node))],
+            [.. entry.Assignment.Fallbacks.Select(node => names.IndexOf(node))],
             [.. names.Select(name => entry.Nodes[name])],
-            entry.Vip.DrainTimeout + _timings.SlotsSettle + TimeSpan.FromSeconds(1))
+            entry.Vip.DrainTimeout + _timings.SlotSettleTime + TimeSpan.FromSeconds(1))
         {
-            IsCalm = entry.Duties.Holders.All(line => line.Length == 1),
-            Generation = entry.Duties.Generation,
-            Heirs = [.. entry.Duties.HeirsAmong(SlotTable.Heirs(entry.Tables[^1]), entry.Informed).Select(node => names.IndexOf(node))],
+            IsStable = entry.Assignment.Holders.All(line => line.Length == 1),
+            Generation = entry.Assignment.Generation,
+            Successors = [.. entry.Assignment.SuccessorsAmong(SlotTable.Successors(entry.Tables[^1]), entry.Informed).Select(node => names.IndexOf(node))],
         };
-        if (entry.Rules is { } present && present.IsAs(rules) && present.Heirs.SequenceEqual(rules.Heirs) && entry.Table == table)
+        if (entry.Rules is { } present && present.IsEquivalentTo(rules) && present.Successors.SequenceEqual(rules.Successors) && entry.InstalledStamp == table)
         {
-            RulesInForce(new Installed(entry.Vip.Name, table, heard, null));
+            OnRulesInstalled(new Installed(entry.Vip.Name, table, heard, null));
             return;
         }
 
         entry.Rules = rules;
-        _services.Handover.SpreadAsync(entry.Vip, rules).PipeTo(Self, success: refusal => new Installed(entry.Vip.Name, table, heard, refusal));
+        _services.Handover.SpreadAsync(entry.Vip, rules).PipeTo(Self, success: error => new Installed(entry.Vip.Name, table, heard, error));
     }
 
-    private void RulesInForce(Installed installed)
+    private void OnRulesInstalled(Installed installed)
     {
-        if (installed.Refusal is { } refusal)
-            _log.Warning("{0}: this node cannot hand packets to the others, and serves all that come here: {1}", installed.Vip, refusal);
-        if (_book.Vips.TryGetValue(installed.Vip, out var entry))
+        if (installed.Error is { } error)
+            _log.Warning("{0}: this node cannot hand packets to the others, and serves all that come here: {1}", installed.Vip, error);
+        if (_state.Vips.TryGetValue(installed.Vip, out var entry))
         {
-            entry.Table = installed.Table;
-            if (_book.Seats.FirstOrDefault(known => known.Vip == installed.Vip) is { } seat
-                && seat with { Table = installed.Table, Tables = entry.Tables, Doubts = entry.Doubts.Own, HeardDoubts = installed.Heard } is var now && now != seat)
+            entry.InstalledStamp = installed.Table;
+            if (_state.Members.FirstOrDefault(known => known.Vip == installed.Vip) is { } member
+                && member with { Table = installed.Table, Tables = entry.Tables, Doubts = entry.Suspicions.Own, HeardDoubts = installed.ReceivedSuspicions } is var now && now != member)
             {
                 Report(installed.Vip, now);
             }
         }
 
-        Ready(installed.Vip);
+        MarkReady(installed.Vip);
     }
 
-    /// <summary>This node is to be the owner: from then on all packets come here, so its rules go first.</summary>
+    /// <summary>Prepares this node to own the VIP. All packets will then arrive here, so its rules must be installed first.</summary>
     private void Prepare(string vip)
     {
         _awaited.Add(vip);
         if (_ready.Contains(vip))
-            Ready(vip);
+            MarkReady(vip);
     }
 
-    private void Ready(string vip)
+    private void MarkReady(string vip)
     {
         _ready.Add(vip);
         if (_awaited.Remove(vip))
             Context.Parent.Tell(new HandoverMessages.MayTake(vip));
     }
 
-    private sealed record LifeHeard(NodeLife Life) : INodeMessage;
+    private sealed record LivenessChanged(NodeLiveness Life) : INodeMessage;
 
-    private sealed record Joined(string Vip, Neighbour? At) : INodeMessage;
+    private sealed record ReceiveEnabled(string Vip, Neighbour? At) : INodeMessage;
 
     private sealed record Counted(string Vip, int Connections) : INodeMessage;
 
-    private sealed record Installed(string Vip, long Table, ImmutableDictionary<string, long> Heard, string? Refusal) : INodeMessage;
+    private sealed record Installed(string Vip, long Table, ImmutableDictionary<string, long> ReceivedSuspicions, string? Error) : INodeMessage;
 
     private sealed record Settled(string Vip) : INodeMessage;
 
-    private sealed record DrainOver(string Vip) : INodeMessage;
+    private sealed record DrainElapsed(string Vip) : INodeMessage;
 
-    private sealed class DoubtOver : INodeMessage
+    private sealed class SuspicionExpired : INodeMessage
     {
-        public static readonly DoubtOver Instance = new();
+        public static readonly SuspicionExpired Instance = new();
     }
 
     private sealed class Count : INodeMessage
@@ -385,8 +387,8 @@ public sealed class SpreadActor : ReceiveActor, IWithTimers
         public static readonly Count Instance = new();
     }
 
-    private sealed class Join : INodeMessage
+    private sealed class EnableReceive : INodeMessage
     {
-        public static readonly Join Instance = new();
+        public static readonly EnableReceive Instance = new();
     }
 }

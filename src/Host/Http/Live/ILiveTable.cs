@@ -2,13 +2,13 @@ using System.Text.Json;
 
 namespace HaActors.Host.Http.Live;
 
-/// <summary>A table as viewers of the live page have it.</summary>
+/// <summary>A table of the live page.</summary>
 internal interface ILiveTable
 {
     string Name { get; }
 
-    /// <summary>Writes a property with what has changed, or nothing if nothing has.</summary>
-    /// <param name="before">The same table as the viewers know it; null: they know nothing.</param>
-    /// <returns>Whether it wrote something.</returns>
+    /// <summary>Writes the changes as a JSON property, or nothing if there are none.</summary>
+    /// <param name="before">The version that the viewers have, or null if they have none.</param>
+    /// <returns>Whether anything was written.</returns>
     bool Write(Utf8JsonWriter json, ILiveTable? before);
 }

@@ -5,28 +5,28 @@ using HaActors.Host.Commands;
 namespace HaActors.Host.Http.Live;
 
 /// <summary>
-/// Reads the state of the cluster once a second for all viewers of the live page together, and not at all while there are none. Any thread.
+/// Polls the cluster state once a second for all viewers of the live page, and only while there are viewers. Thread-safe.
 /// </summary>
-/// <param name="console">Gives null while the node is not in service.</param>
+/// <param name="console">Returns null while the node is not in service.</param>
 internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory history, TimeProvider time)
 {
-    /// <summary>Each of them may hold a connection for the whole day.</summary>
-    public const int MostViewers = 64;
+    /// <summary>Each viewer may hold a connection all day.</summary>
+    public const int MaxViewers = 64;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>A viewer hears something that often even if nothing changes, so silence means that the node is gone.</summary>
-    private const int QuietSteps = 5;
+    /// <summary>A frame is sent at least this often even without changes, so silence means that the node is down.</summary>
+    private const int KeepAliveTicks = 5;
 
     private readonly Lock _lock = new();
-    private TaskCompletionSource _news = NewNews();
+    private TaskCompletionSource _framePublished = NewSignal();
     private LiveFrame? _frame;
-    private bool _reads;
+    private bool _isPolling;
 
     public int Viewers { get; private set; }
 
-    /// <summary>What a viewer is to get, from everything at the start to one change after the other. Who is too slow for that gets everything again.</summary>
-    /// <returns>Empty: there are too many viewers.</returns>
+    /// <summary>Streams the full state, then the changes. A viewer that falls behind receives the full state again.</summary>
+    /// <returns>An empty sequence if there are too many viewers.</returns>
     public async IAsyncEnumerable<(string Event, byte[] Json)> FollowAsync([EnumeratorCancellation] CancellationToken stop)
     {
         if (!TryEnter())
@@ -52,16 +52,16 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
     {
         lock (_lock)
         {
-            if (Viewers >= MostViewers)
+            if (Viewers >= MaxViewers)
                 return false;
             Viewers++;
-            if (_reads)
+            if (_isPolling)
                 return true;
-            // What was read for earlier viewers is old.
-            (_reads, _frame) = (true, null);
+            // The frame left from earlier viewers is stale.
+            (_isPolling, _frame) = (true, null);
         }
 
-        _ = Task.Run(ReadAsync);
+        _ = Task.Run(PollAsync);
         return true;
     }
 
@@ -69,50 +69,50 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
     {
         while (true)
         {
-            Task news;
+            Task published;
             lock (_lock)
             {
                 if (_frame is { } frame && frame != seen)
                     return frame;
-                news = _news.Task;
+                published = _framePublished.Task;
             }
 
-            await news.WaitAsync(stop);
+            await published.WaitAsync(stop);
         }
     }
 
-    private async Task ReadAsync()
+    private async Task PollAsync()
     {
         using var timer = new PeriodicTimer(Interval, time);
-        var (state, revision, quiet) = (LiveState.None, 0L, 0);
+        var (state, revision, unchangedTicks) = (LiveState.None, 0L, 0);
         do
         {
             var next = await LiveState.ReadAsync(console(), history.Lines, state);
             var now = time.GetUtcNow();
             var changes = next.ToJson(revision == 0 ? null : state, now);
             state = next;
-            if (changes is null && ++quiet < QuietSteps)
+            if (changes is null && ++unchangedTicks < KeepAliveTicks)
                 continue;
-            quiet = 0;
+            unchangedTicks = 0;
             changes ??= System.Text.Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{{\"now\":{now.ToUnixTimeMilliseconds()}}}"));
             Publish(new LiveFrame(++revision, state, changes, now));
         }
-        while (await timer.WaitForNextTickAsync() && IsWatched());
+        while (await timer.WaitForNextTickAsync() && TryContinuePolling());
     }
 
     private void Publish(LiveFrame frame)
     {
-        TaskCompletionSource news;
+        TaskCompletionSource published;
         lock (_lock)
-            (_frame, news, _news) = (frame, _news, NewNews());
-        news.SetResult();
+            (_frame, published, _framePublished) = (frame, _framePublished, NewSignal());
+        published.SetResult();
     }
 
-    private bool IsWatched()
+    private bool TryContinuePolling()
     {
         lock (_lock)
-            return _reads = Viewers > 0;
+            return _isPolling = Viewers > 0;
     }
 
-    private static TaskCompletionSource NewNews() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

@@ -1,17 +1,17 @@
 namespace HaActors.Host.Http.Live;
 
-/// <summary>One step of the live page, the same for all viewers. Immutable.</summary>
-/// <param name="revision">Counts the steps.</param>
-/// <param name="changes">Since the step before, as JSON.</param>
+/// <summary>One immutable update of the live page, shared by all viewers.</summary>
+/// <param name="revision">The sequence number of the frame.</param>
+/// <param name="changes">The changes since the previous frame, as JSON.</param>
 internal sealed class LiveFrame(long revision, LiveState state, byte[] changes, DateTimeOffset time)
 {
-    private readonly Lazy<byte[]> _whole = new(() => state.ToJson(null, time)!);
+    private readonly Lazy<byte[]> _fullJson = new(() => state.ToJson(null, time)!);
 
     public LiveState State => state;
 
-    /// <summary>For a viewer who has seen <paramref name="last"/>: the changes if that was the step before, else everything.</summary>
-    /// <param name="last">Null: nothing yet.</param>
-    public (string Event, byte[] Json) After(LiveFrame? last) => last?.Revision == revision - 1 ? ("changes", changes) : ("whole", _whole.Value);
+    /// <summary>Returns the changes if <paramref name="last"/> is the previous frame, otherwise the full state.</summary>
+    /// <param name="last">The last frame that the viewer received, or null.</param>
+    public (string Event, byte[] Json) After(LiveFrame? last) => last?.Revision == revision - 1 ? ("changes", changes) : ("whole", _fullJson.Value);
 
     private long Revision => revision;
 }

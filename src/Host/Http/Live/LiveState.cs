@@ -7,12 +7,12 @@ using HaActors.Host.Commands;
 
 namespace HaActors.Host.Http.Live;
 
-/// <summary>Everything that the live page shows, at one moment. Immutable.</summary>
-/// <param name="Problem">Why there is nothing to show; empty: there is.</param>
-/// <param name="Cursor">Of the newest event.</param>
+/// <summary>An immutable snapshot of everything that the live page shows.</summary>
+/// <param name="Problem">Why no current data is available; empty otherwise.</param>
+/// <param name="Cursor">The cursor of the newest event.</param>
 internal sealed record LiveState(string Problem, ImmutableArray<ILiveTable> Tables, ImmutableArray<EventMessages.EventRow> NewEvents, long Cursor)
 {
-    /// <summary>That a viewer gets at the start.</summary>
+    /// <summary>The number of events that a new viewer receives.</summary>
     private const int EventsAtStart = 200;
 
     private static readonly JsonSerializerOptions CamelCase = new() { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
@@ -20,16 +20,16 @@ internal sealed record LiveState(string Problem, ImmutableArray<ILiveTable> Tabl
     /// <summary>The newest events, oldest first, up to this moment.</summary>
     public ImmutableArray<EventMessages.EventRow> Events { get; private init; } = [];
 
-    /// <summary>Before anything is known.</summary>
+    /// <summary>The state before the first poll.</summary>
     public static readonly LiveState None = new("", [], [], 0);
 
-    /// <param name="console">Null: the node is not in service yet.</param>
-    /// <param name="lines">The last hour, by <see cref="LiveTraffic.Key"/>.</param>
-    /// <param name="before">What was read last.</param>
-    public static async Task<LiveState> ReadAsync(NodeConsole? console, IReadOnlyDictionary<string, HourLine> lines, LiveState before)
+    /// <param name="console">Null if the node is not in service yet.</param>
+    /// <param name="lines">The last hour of traffic, by <see cref="LiveTraffic.Key"/>.</param>
+    /// <param name="before">The previous snapshot.</param>
+    public static async Task<LiveState> ReadAsync(NodeConsole? console, IReadOnlyDictionary<string, TrafficSeries> lines, LiveState before)
     {
         if (console is null)
-            return before.With("this node is not in service yet");
+            return before.WithProblem("this node is not in service yet");
         try
         {
             var overview = await console.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance);
@@ -37,9 +37,9 @@ internal sealed record LiveState(string Problem, ImmutableArray<ILiveTable> Tabl
             var (events, cursor) = await EventsAsync(console, before.Cursor);
             ImmutableArray<ILiveTable> tables =
             [
-                new LiveTable<Finding>("verdict", Verdict.Of(vips, nodes, servers, traffic, overview.Problems), finding => finding.Text),
+                new LiveTable<Finding>("verdict", StatusSummary.Of(vips, nodes, servers, traffic, overview.Problems), finding => finding.Text),
                 new LiveTable<AdminMessages.VipRow>("vips", vips, row => row.Name),
-                // Without what changes every second and says little.
+                // Omit columns that change every second and are of little use.
                 new LiveTable<AdminMessages.NodeRow>("nodes", nodes.Select(row => row with { ReportAge = null }), row => row.Name),
                 new LiveTable<AdminMessages.ServerRow>("servers", servers.Select(row => row with { PerNode = "" }), row => $"{row.Backend}/{row.Server}"),
                 new LiveTable<AdminMessages.HealthRow>(
@@ -53,17 +53,17 @@ internal sealed record LiveState(string Problem, ImmutableArray<ILiveTable> Tabl
         }
         catch (RejoiningException e)
         {
-            return before.With(e.Message);
+            return before.WithProblem(e.Message);
         }
         catch (Exception e)
         {
-            return before.With(e is AskTimeoutException ? "this node does not answer" : $"this node failed to answer: {e.Message}");
+            return before.WithProblem(e is AskTimeoutException ? "this node does not answer" : $"this node failed to answer: {e.Message}");
         }
     }
 
-    /// <summary>The state as one JSON object, or as what has changed.</summary>
-    /// <param name="before">What the viewers know; null: nothing.</param>
-    /// <returns>Null: nothing has changed.</returns>
+    /// <summary>Serializes the full state, or its changes, as one JSON object.</summary>
+    /// <param name="before">The state that the viewers have, or null for the full state.</param>
+    /// <returns>Null if nothing has changed.</returns>
     public byte[]? ToJson(LiveState? before, DateTimeOffset now)
     {
         var text = new ArrayBufferWriter<byte>();
@@ -87,10 +87,10 @@ internal sealed record LiveState(string Problem, ImmutableArray<ILiveTable> Tabl
         return changed || events.Length > 0 ? text.WrittenSpan.ToArray() : null;
     }
 
-    /// <summary>What was known last stays on the page, with the reason why there is nothing newer.</summary>
-    private LiveState With(string problem) => this with { Problem = problem, NewEvents = [] };
+    /// <summary>Keeps the last known data and adds the reason why it is stale.</summary>
+    private LiveState WithProblem(string problem) => this with { Problem = problem, NewEvents = [] };
 
-    /// <summary>Those since the last reading; all if the node's log began anew.</summary>
+    /// <summary>Reads the events since the last poll, or all of them if the node's event log has restarted.</summary>
     private static async Task<(ImmutableArray<EventMessages.EventRow> Rows, long Cursor)> EventsAsync(NodeConsole console, long after)
     {
         var table = await console.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(EventsAtStart, "", after));

@@ -6,24 +6,27 @@ using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Http.Live;
 
-/// <summary>Sends a viewer of the live page what happens, as server-sent events (HTML standard, section 9.2), until he leaves or the node stops.</summary>
-/// <param name="stop">The node stops.</param>
-internal sealed class LiveStream(string node, LiveFeed feed, OrderGuard guard, Tally tally, CancellationToken stop)
+/// <summary>
+/// Streams updates to a viewer of the live page as server-sent events (HTML standard, section 9.2), until the viewer disconnects or the
+/// node stops.
+/// </summary>
+/// <param name="stop">Signaled when the node stops.</param>
+internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, EventTally tally, CancellationToken stop)
 {
     public async Task SendAsync(HttpContext context)
     {
-        if (feed.Viewers >= LiveFeed.MostViewers)
+        if (feed.Viewers >= LiveFeed.MaxViewers)
         {
-            tally.Count("pages", "refused", "too many viewers");
+            tally.Increment("pages", "refused", "too many viewers");
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             await context.Response.WriteAsync("too many look at this page already; ask another node\n");
             return;
         }
 
-        var hello = new { node, user = OrderGuard.UserOf(context), token = guard.Admit(context) };
+        var hello = new { node, user = CsrfGuard.UserOf(context), token = guard.IssueToken(context) };
         context.Response.ContentType = "text/event-stream";
         context.Response.Headers.CacheControl = "no-store";
-        // For nginx in front of the pages.
+        // Turns off buffering in an nginx reverse proxy.
         context.Response.Headers["X-Accel-Buffering"] = "no";
         using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stop);
         try

@@ -4,10 +4,10 @@ using System.Text.Json;
 namespace HaActors.Host.Http.Live;
 
 /// <summary>
-/// Rows by a key, and how they differ from earlier ones: <c>{"set":{KEY:{COLUMN:VALUE}},"gone":[KEY]}</c> with the changed columns of changed rows only.
-/// The columns have the names of <c>pbm … show -o json</c>. Immutable.
+/// Immutable keyed rows, serialized as a delta: <c>{"set":{KEY:{COLUMN:VALUE}},"gone":[KEY]}</c>, with only the changed columns of changed
+/// rows. Column names match <c>pbm … show -o json</c>.
 /// </summary>
-/// <param name="keyOf">Unique among the rows; of two rows with the same key the later one counts.</param>
+/// <param name="keyOf">Returns a row's unique key. Of two rows with the same key, the later one wins.</param>
 internal sealed class LiveTable<T>(string name, IEnumerable<T> rows, Func<T, string> keyOf) : ILiveTable
     where T : class, IEquatable<T>
 {
@@ -52,7 +52,7 @@ internal sealed class LiveTable<T>(string name, IEnumerable<T> rows, Func<T, str
         foreach (var (column, property) in Columns)
         {
             var value = property.GetValue(row);
-            // What a viewer has never heard of is empty to it.
+            // The page treats omitted columns of a new row as empty.
             if (old is null ? value is null or "" or 0 or 0L or 0d or false : Equals(value, property.GetValue(old)))
                 continue;
             json.WritePropertyName(column);

@@ -4,13 +4,15 @@ using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Http.Live;
 
-/// <summary>The files of the live page, from <c>src/Host/Http/Page</c>: they are in the program, and need nothing from elsewhere.</summary>
+/// <summary>
+/// Serves the live page's files from <c>src/Host/Http/Page</c>. They are embedded resources with no external dependencies.
+/// </summary>
 internal static class PageFiles
 {
-    /// <summary>Before the name of each in the program.</summary>
+    /// <summary>The prefix of the resource names.</summary>
     private const string Prefix = "HaActors.page.";
 
-    /// <summary>Nothing from other sites, no script in the page itself, and no other site may put it into a frame and have an operator click there.</summary>
+    /// <summary>Forbids external resources, inline scripts and framing (clickjacking).</summary>
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
 
@@ -21,8 +23,8 @@ internal static class PageFiles
     /// <summary>All files together, in bytes.</summary>
     public static int Size => Files.Values.Sum(file => file.Length);
 
-    /// <param name="isReady">Whether the node is in service; monitors ask for the first page to know.</param>
-    /// <param name="tables">The same in plain HTML: programs such as curl, which run no script, get that as the first page.</param>
+    /// <param name="isReady">Whether the node is in service. Monitors read this from the status code of the root page.</param>
+    /// <param name="tables">The plain HTML version, served as the root page to clients such as curl that run no scripts.</param>
     public static void Map(WebApplication app, Func<bool> isReady, RequestDelegate tables)
     {
         app.MapGet("/", context =>
@@ -45,7 +47,7 @@ internal static class PageFiles
             ".css" => "text/css; charset=utf-8",
             _ => "text/javascript; charset=utf-8",
         };
-        // The next version of the program has another page.
+        // The files change with each version of the program.
         context.Response.Headers.CacheControl = "no-cache";
         context.Response.Headers.ContentSecurityPolicy = Policy;
         context.Response.Headers.XContentTypeOptions = "nosniff";

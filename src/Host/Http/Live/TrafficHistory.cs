@@ -5,22 +5,22 @@ using HaActors.Host.Commands;
 namespace HaActors.Host.Http.Live;
 
 /// <summary>
-/// Remembers the last hour of every frontend and backend, so that whoever opens the live page sees where it comes from. It goes on while nobody looks
-/// at the page. Any thread.
+/// Records the last hour of traffic of every frontend and backend, so that the live page shows history as soon as it opens. Runs even
+/// without viewers. Thread-safe.
 /// </summary>
-/// <param name="console">Gives null while the node is not in service.</param>
+/// <param name="console">Returns null while the node is not in service.</param>
 internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider time)
 {
-    /// <summary>Between two looks.</summary>
+    /// <summary>The sampling interval.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(7.5);
 
-    private volatile ImmutableDictionary<string, HourLine> _lines = ImmutableDictionary<string, HourLine>.Empty;
+    private volatile ImmutableDictionary<string, TrafficSeries> _lines = ImmutableDictionary<string, TrafficSeries>.Empty;
 
     /// <summary>By <see cref="LiveTraffic.Key"/>.</summary>
-    public IReadOnlyDictionary<string, HourLine> Lines => _lines;
+    public IReadOnlyDictionary<string, TrafficSeries> Lines => _lines;
 
-    /// <summary>Looks until the node stops.</summary>
-    public async Task FollowAsync(CancellationToken stop)
+    /// <summary>Samples until the node stops.</summary>
+    public async Task RunAsync(CancellationToken stop)
     {
         using var timer = new PeriodicTimer(Interval, time);
         try
@@ -28,7 +28,7 @@ internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider ti
             while (await timer.WaitForNextTickAsync(stop))
             {
                 if (console() is { } node)
-                    await LookAsync(node);
+                    await SampleAsync(node);
             }
         }
         catch (OperationCanceledException)
@@ -37,11 +37,11 @@ internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider ti
         }
     }
 
-    /// <summary>Takes in what has been carried since the last look; who is no longer configured is forgotten.</summary>
+    /// <summary>Adds a sample and drops frontends and backends that are no longer configured.</summary>
     public void Add(IEnumerable<LiveTraffic> now) =>
-        _lines = now.ToImmutableDictionary(row => row.Key, row => _lines.GetValueOrDefault(row.Key, HourLine.Empty).With(row.Total, row.Failed, row.LatencyMs));
+        _lines = now.ToImmutableDictionary(row => row.Key, row => _lines.GetValueOrDefault(row.Key, TrafficSeries.Empty).With(row.Total, row.Failed, row.LatencyMs));
 
-    private async Task LookAsync(NodeConsole node)
+    private async Task SampleAsync(NodeConsole node)
     {
         try
         {
@@ -49,7 +49,7 @@ internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider ti
         }
         catch (Akka.Actor.AskTimeoutException)
         {
-            // The line has a gap, and the next point what was carried meanwhile.
+            // Skip this sample. The next one includes the traffic in between.
         }
     }
 }

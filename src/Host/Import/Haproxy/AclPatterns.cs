@@ -2,17 +2,19 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>What stands behind the criterion of an acl: flags, and patterns of which one must match (configuration manual, section 7.1).</summary>
-/// <param name="Match">The word behind <c>-m</c>; null: the criterion's own way.</param>
-/// <param name="Missing">Files of patterns that cannot be read here.</param>
-internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All, ImmutableArray<string> Missing)
+/// <summary>The part of an ACL after the criterion: flags, and patterns of which one must match (HAProxy manual, section 7.1).</summary>
+/// <param name="Match">The match method after <c>-m</c>; null for the criterion's default.</param>
+/// <param name="UnreadableFiles">Pattern files that cannot be read on this machine.</param>
+internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All, ImmutableArray<string> UnreadableFiles)
 {
-    /// <summary>The only file that they come from, whose next version a reload is to take in; null: there is none, or a map.</summary>
+    /// <summary>
+    /// The file that is the only source of the patterns, and that a reload should read again. Null if there is none or it is a map.
+    /// </summary>
     public string? File { get; private init; }
 
     public ImmutableArray<string> Values => [.. All.Select(pattern => pattern.Text)];
 
-    /// <param name="words">Behind the criterion.</param>
+    /// <param name="words">The words after the criterion.</param>
     public static AclPatterns Read(ReadOnlySpan<string> words)
     {
         string? match = null;
@@ -40,7 +42,7 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
                     break;
                 case "-f":
                     files.Add(value);
-                    if (PatternFile.Lines(value) is { } lines)
+                    if (PatternFile.TryReadLines(value) is { } lines)
                         all.AddRange(lines.Select(line => new AclPattern(isMap ? line.Split([' ', '\t'], 2)[0] : line, ignoresCase)));
                     else
                         missing.Add(value);
@@ -72,11 +74,11 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
 /// <summary>A value that a sample is compared with.</summary>
 internal readonly record struct AclPattern(string Text, bool IgnoresCase);
 
-/// <summary>Files of patterns and of maps: a line each, without empty lines and comments.</summary>
+/// <summary>Reads pattern and map files: one entry per line, skipping empty lines and comments.</summary>
 internal static class PatternFile
 {
-    /// <summary>Null if the file cannot be read here.</summary>
-    public static ImmutableArray<string>? Lines(string file)
+    /// <summary>Returns null if the file cannot be read.</summary>
+    public static ImmutableArray<string>? TryReadLines(string file)
     {
         try
         {

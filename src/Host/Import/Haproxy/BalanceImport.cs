@@ -2,13 +2,16 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary><c>balance</c> (configuration manual). What has no counterpart becomes the one that keeps its promise: who must stay with a server stays there.</summary>
+/// <summary>
+/// Imports <c>balance</c> (HAProxy manual). An algorithm without a counterpart is replaced by one that still keeps each client on one
+/// server.
+/// </summary>
 internal static class BalanceImport
 {
-    // More sessions than there will be: first has the first server take all that it has room for.
-    private const string AnyNumber = "1000000";
+    // Effectively unlimited: balance first fills the first server up to its connection limit.
+    private const string UnlimitedConnections = "1000000";
 
-    public static void Write(HoconBlock block, HaproxySection section, ImmutableArray<ServerImport> servers, Remarks remarks)
+    public static void Write(HoconBlock block, HaproxySection section, ImmutableArray<ServerImport> servers, ImportWarnings warnings)
     {
         if (section.Last("balance") is not { } line)
             return;
@@ -25,7 +28,7 @@ internal static class BalanceImport
             case "first":
                 block.Set("balance", name);
                 foreach (var server in servers)
-                    server.LimitBy(AnyNumber);
+                    server.SetDefaultMaxConnections(UnlimitedConnections);
                 break;
             case "random":
                 block.Set("balance", name);
@@ -36,11 +39,11 @@ internal static class BalanceImport
                 block.Set("balance", "uri");
                 break;
             case "hdr" when argument.Length > 0 && section.IsHttp:
-                block.Text("balance", $"hdr({argument})");
+                block.SetQuoted("balance", $"hdr({argument})");
                 break;
             default:
                 block.Set("balance", "source");
-                remarks.Add(line, $"{line}: there is no such hash; balance = source, which was taken, keeps each client with one server");
+                warnings.Add(line, $"{line}: there is no such hash; balance = source, which was taken, keeps each client with one server");
                 break;
         }
     }

@@ -9,35 +9,37 @@ namespace HaActors.Host.Import.Haproxy;
 /// <summary>The options <c>verify</c>, <c>ca-file</c> and <c>crl-file</c>; null where one is not set.</summary>
 internal sealed record ClientAuthImport(string? Verify = null, string? CaFile = null, string? CrlFile = null)
 {
-    /// <summary>What applies, given the options of the <c>bind</c> line. Without a certificate request all values are null.</summary>
-    public ClientAuthImport Over(ClientAuthImport bind) =>
+    /// <summary>
+    /// Returns the effective options, using those of the <c>bind</c> line as defaults. All values are null if no certificate is requested.
+    /// </summary>
+    public ClientAuthImport WithBindDefaults(ClientAuthImport bind) =>
         (Verify ?? bind.Verify) is not (null or "none") and var verify
             ? new(verify, CaFile ?? bind.CaFile, CrlFile ?? bind.CrlFile)
             : new();
 }
 
 /// <summary>A <c>crt</c> of a <c>bind</c> line, or a line of its <c>crt-list</c>.</summary>
-/// <param name="Filters">The server names that it serves; empty: those in the certificate.</param>
+/// <param name="Filters">The server names to serve; empty to use the names in the certificate.</param>
 internal sealed record BindCertificate(string File, ClientAuthImport Auth, ImmutableArray<string> Filters);
 
 /// <summary>Imports <c>crt-list</c>, whose client authentication per certificate becomes <c>tls.client-auth</c>.</summary>
 internal static partial class CertificateListImport
 {
     /// <summary>Each line is <c>FILE [OPTIONS] FILTER…</c>.</summary>
-    public static ImmutableArray<BindCertificate> Read(Statement line, string file, HaproxyGlobals global, Remarks remarks)
+    public static ImmutableArray<BindCertificate> Read(Statement line, string file, HaproxyGlobals global, ImportWarnings warnings)
     {
-        var lines = PatternFile.Lines(global.Certificate(file));
+        var lines = PatternFile.TryReadLines(global.CertificatePath(file));
         if (lines is null)
-            remarks.Add(line, $"bind … crt-list {file}: cannot be read here: import where it is, or write its files into tls.certificates");
-        return [.. lines?.Select(text => ReadEntry(text, line, global, remarks)) ?? []];
+            warnings.Add(line, $"bind … crt-list {file}: cannot be read here: import where it is, or write its files into tls.certificates");
+        return [.. lines?.Select(text => ReadEntry(text, line, global, warnings)) ?? []];
     }
 
     /// <summary>
-    /// The names whose client authentication differs from that of the first certificate, which serves all other names; null after a remark
-    /// if they cannot be determined.
+    /// Returns the names whose client authentication differs from that of the first certificate, which serves all other names. Returns
+    /// null, after adding a warning, if they cannot be determined.
     /// </summary>
     public static ImmutableArray<(string Name, ClientAuthImport Auth)>? AuthByName(
-        ImmutableArray<BindCertificate> certificates, Statement line, Remarks remarks)
+        ImmutableArray<BindCertificate> certificates, Statement line, ImportWarnings warnings)
     {
         var fallback = certificates[0].Auth;
         if (certificates.All(certificate => certificate.Auth == fallback))
@@ -48,7 +50,7 @@ internal static partial class CertificateListImport
             var names = certificate.Filters.IsEmpty ? NamesIn(certificate.File) : certificate.Filters;
             if (certificate.Auth != fallback && (names.IsEmpty || !names.All(ClientAuthReader.IsServerName)))
             {
-                remarks.Add(line, $"bind … {certificate.File}: its client authentication is not imported, because its names "
+                warnings.Add(line, $"bind … {certificate.File}: its client authentication is not imported, because its names "
                     + "cannot be read or include a negative filter. The frontend listens on loopback only: list the names in "
                     + "tls.client-auth, then restore bind.");
                 return null;
@@ -69,7 +71,7 @@ internal static partial class CertificateListImport
         foreach (var (index, group) in byName.GroupBy(entry => entry.Auth, entry => entry.Name).Index())
         {
             var entry = tls.Block("client-auth").Block($"crt-list-{index + 1}");
-            entry.List("names", group);
+            entry.SetList("names", group);
             WriteAuth(entry, group.Key, inheritsCrl: fallback.CrlFile is not null);
         }
     }
@@ -77,13 +79,13 @@ internal static partial class CertificateListImport
     private static void WriteAuth(HoconBlock block, ClientAuthImport auth, bool inheritsCrl)
     {
         if (auth.CaFile is not null)
-            block.Text("client-ca", auth.CaFile);
+            block.SetQuoted("client-ca", auth.CaFile);
         block.Set("client-verify", auth.Verify ?? "none");
         if (auth.CrlFile is not null || (inheritsCrl && auth.Verify is not null))
-            block.Text("client-crl", auth.CrlFile ?? "");
+            block.SetQuoted("client-crl", auth.CrlFile ?? "");
     }
 
-    private static BindCertificate ReadEntry(string text, Statement line, HaproxyGlobals global, Remarks remarks)
+    private static BindCertificate ReadEntry(string text, Statement line, HaproxyGlobals global, ImportWarnings warnings)
     {
         var parts = Entry().Match(text).Groups;
         var (file, options) = (parts["file"].Value, Words(parts["options"].Value));
@@ -100,14 +102,14 @@ internal static partial class CertificateListImport
             auth = options[i++] switch
             {
                 "verify" => auth with { Verify = options[i] },
-                "ca-file" => auth with { CaFile = global.Authority(options[i]) },
-                _ => auth with { CrlFile = global.Authority(options[i]) },
+                "ca-file" => auth with { CaFile = global.CaPath(options[i]) },
+                _ => auth with { CrlFile = global.CaPath(options[i]) },
             };
         }
 
         if (others.Count > 0)
-            remarks.Add(line, $"bind … {file} [{string.Join(' ', others)}]: not imported: only client authentication can differ by name");
-        return new BindCertificate(global.Certificate(file), auth, Words(parts["filters"].Value));
+            warnings.Add(line, $"bind … {file} [{string.Join(' ', others)}]: not imported: only client authentication can differ by name");
+        return new BindCertificate(global.CertificatePath(file), auth, Words(parts["filters"].Value));
     }
 
     private static ImmutableArray<string> Words(string text) => [.. text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)];

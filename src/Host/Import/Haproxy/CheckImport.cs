@@ -2,13 +2,15 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>The <c>check</c> block of a backend, out of its options, <c>http-check</c> and <c>tcp-check</c> rules, and the words of its servers.</summary>
-internal sealed class CheckImport(HaproxySection section, Remarks remarks)
+/// <summary>
+/// Builds the <c>check</c> block of a backend from its options, its <c>http-check</c> and <c>tcp-check</c> rules, and its server options.
+/// </summary>
+internal sealed class CheckImport(HaproxySection section, ImportWarnings warnings)
 {
     private static readonly string[] Options = ["httpchk", "smtpchk", "mysql-check", "pgsql-check", "redis-check", "ldap-check", "ssl-hello-chk", "tcp-check", "external-check"];
 
-    /// <summary>Words of a server that are keys of a check, and HAProxy's defaults of them.</summary>
-    private static readonly Dictionary<string, string> Usual = new()
+    /// <summary>The server options that become check settings, with HAProxy's defaults.</summary>
+    private static readonly Dictionary<string, string> Defaults = new()
     {
         ["inter"] = "2s",
         ["fastinter"] = "inter",
@@ -20,46 +22,49 @@ internal sealed class CheckImport(HaproxySection section, Remarks remarks)
         ["on-error"] = "fail-check",
     };
 
-    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan MinDuration = TimeSpan.FromMilliseconds(10);
 
-    private static readonly string[] Durations = ["inter", "fastinter", "downinter"];
+    private static readonly string[] DurationOptions = ["inter", "fastinter", "downinter"];
 
     public static bool IsOption(string option) => Options.Contains(option);
 
-    /// <summary>One check for the backend if all its servers have one; those of some are their own (<see cref="WriteOwn"/>).</summary>
+    /// <summary>
+    /// Writes one check for the backend if all its servers are checked. Otherwise each checked server gets its own
+    /// (<see cref="WriteServerOverrides"/>).
+    /// </summary>
     public void Write(HoconBlock backend, ImmutableArray<ServerImport> servers)
     {
-        if (IsCommon(servers))
+        if (CanShareCheck(servers))
             Write(backend.Block("check"), servers.First(server => server.IsChecked));
     }
 
-    private static bool IsCommon(ImmutableArray<ServerImport> servers) =>
-        servers.Any(server => server.IsChecked) && servers.All(server => server.IsChecked || server.Word("track") is not null);
+    private static bool CanShareCheck(ImmutableArray<ServerImport> servers) =>
+        servers.Any(server => server.IsChecked) && servers.All(server => server.IsChecked || server.GetOption("track") is not null);
 
     private void Write(HoconBlock check, ServerImport first)
     {
-        Kind(check);
-        ServerTlsImport.WriteCheck(check, check.Value("type"), first, remarks);
-        Pace(check, first);
+        WriteType(check);
+        ServerTlsImport.WriteCheck(check, check.Value("type"), first, warnings);
+        WriteTiming(check, first);
     }
 
-    private void Kind(HoconBlock check)
+    private void WriteType(HoconBlock check)
     {
         var option = section.Lines.LastOrDefault(line => line.Keyword == "option" && IsOption(line[1]));
         switch (option?[1])
         {
             case "httpchk":
-                HttpCheckImport.Write(check, option, section, remarks);
+                HttpCheckImport.Write(check, option, section, warnings);
                 break;
             case "smtpchk":
                 check.Set("type", "smtp");
                 if (option[3].Length > 0)
-                    check.Text("helo", option[3]);
+                    check.SetQuoted("helo", option[3]);
                 break;
             case "mysql-check" or "pgsql-check":
                 check.Set("type", option[1] == "mysql-check" ? "mysql" : "postgresql");
                 if (option[2] == "user")
-                    check.Text("user", option[3]);
+                    check.SetQuoted("user", option[3]);
                 break;
             case "redis-check" or "ldap-check":
                 check.Set("type", option[1] == "redis-check" ? "redis" : "ldap");
@@ -69,10 +74,10 @@ internal sealed class CheckImport(HaproxySection section, Remarks remarks)
                 check.Set("verify", "none");
                 break;
             case "tcp-check":
-                Script(check);
+                WriteSendExpect(check);
                 break;
             case "external-check":
-                External(check, option);
+                WriteExternalCheck(check, option);
                 break;
             default:
                 check.Set("type", "tcp");
@@ -80,23 +85,25 @@ internal sealed class CheckImport(HaproxySection section, Remarks remarks)
         }
     }
 
-    /// <summary>Configuration manual, external-check command: with the addresses and ports of the proxy, which are unused, and of the server.</summary>
-    private void External(HoconBlock check, Statement option)
+    /// <summary>
+    /// HAProxy manual, external-check command: the arguments are the proxy's address and port, which are unused, and the server's.
+    /// </summary>
+    private void WriteExternalCheck(HoconBlock check, Statement option)
     {
         if (section.Last("external-check", "command") is not { } command || !command[2].StartsWith('/'))
         {
             check.Set("type", "tcp");
-            remarks.Add(option, "option external-check: write type = program with command = \"/PATH\"; until then servers are checked by tcp");
+            warnings.Add(option, "option external-check: write type = program with command = \"/PATH\"; until then servers are checked by tcp");
             return;
         }
 
         check.Set("type", "program");
-        check.Text("command", "/bin/sh");
+        check.SetQuoted("command", "/bin/sh");
         var path = section.Last("external-check", "path") is { } folders ? $"PATH={folders[2]} " : "";
-        check.List("arguments", ["-c", $"{path}exec {command[2]} NOT_USED NOT_USED \"$HA_ADDRESS\" \"$HA_PORT\""], command);
+        check.SetList("arguments", ["-c", $"{path}exec {command[2]} NOT_USED NOT_USED \"$HA_ADDRESS\" \"$HA_PORT\""], command);
     }
 
-    private void Script(HoconBlock check)
+    private void WriteSendExpect(HoconBlock check)
     {
         var script = new List<HoconItem>();
         foreach (var line in section.Lines.Where(line => line.Keyword == "tcp-check"))
@@ -118,60 +125,63 @@ internal sealed class CheckImport(HaproxySection section, Remarks remarks)
                 case ["comment", ..]:
                     break;
                 default:
-                    remarks.Add(line, $"{line}: checks have the steps send, send-binary and expect; a check of type program can do the rest");
+                    warnings.Add(line, $"{line}: checks have the steps send, send-binary and expect; a check of type program can do the rest");
                     break;
             }
         }
 
         check.Set("type", script.Count > 0 ? "send-expect" : "tcp");
         if (script.Count > 0)
-            check.List("script", script);
+            check.SetList("script", script);
     }
 
-    /// <summary>What the check of a server has beside that of the backend, which has the words of the first checked server, and where it goes.</summary>
-    public void WriteOwn(HoconBlock block, ServerImport server, ImmutableArray<ServerImport> servers)
+    /// <summary>
+    /// Writes the check's target and the settings in which a server differs from the backend's check, which is based on the first checked
+    /// server.
+    /// </summary>
+    public void WriteServerOverrides(HoconBlock block, ServerImport server, ImmutableArray<ServerImport> servers)
     {
         if (!server.IsChecked)
             return;
-        if (!IsCommon(servers))
+        if (!CanShareCheck(servers))
         {
             Write(block.Block("check"), server);
         }
         else if (servers.First(each => each.IsChecked) is var first && server != first)
         {
-            foreach (var (word, usual) in Usual.Where(pair => server.Word(pair.Key) != first.Word(pair.Key)))
-                block.Block("check").Set(word, Value(word, server.Word(word) ?? usual));
-            if (server.Word("inter") != first.Word("inter") && section.Last("timeout", "check") is null)
-                block.Block("check").Set("timeout", Value("inter", server.Word("inter") ?? Usual["inter"]));
+            foreach (var (word, defaultValue) in Defaults.Where(pair => server.GetOption(pair.Key) != first.GetOption(pair.Key)))
+                block.Block("check").Set(word, Value(word, server.GetOption(word) ?? defaultValue));
+            if (server.GetOption("inter") != first.GetOption("inter") && section.Last("timeout", "check") is null)
+                block.Block("check").Set("timeout", Value("inter", server.GetOption("inter") ?? Defaults["inter"]));
         }
 
-        if (server.Word("port") is { } port)
+        if (server.GetOption("port") is { } port)
             block.Block("check").Set("port", port);
-        if (server.Word("addr") is { } addr)
+        if (server.GetOption("addr") is { } addr)
         {
-            // An address may have its port behind it.
-            var isBoth = System.Net.IPEndPoint.TryParse(addr, out var end) && end.Port > 0;
-            block.Block("check").Text("addr", isBoth ? $"{end!.Address}" : addr);
-            if (isBoth && server.Word("port") is null)
+            // The address may include a port.
+            var hasPort = System.Net.IPEndPoint.TryParse(addr, out var end) && end.Port > 0;
+            block.Block("check").SetQuoted("addr", hasPort ? $"{end!.Address}" : addr);
+            if (hasPort && server.GetOption("port") is null)
                 block.Block("check").Set("port", $"{end!.Port}");
         }
     }
 
     private static string Value(string word, string value) =>
-        Durations.Contains(word) && ImportDurations.Read(value, 1) is { } pace ? ImportDurations.Write(pace < Shortest ? Shortest : pace) : value;
+        DurationOptions.Contains(word) && ImportDurations.TryParse(value, 1) is { } duration ? ImportDurations.Format(duration < MinDuration ? MinDuration : duration) : value;
 
-    private void Pace(HoconBlock check, ServerImport server)
+    private void WriteTiming(HoconBlock check, ServerImport server)
     {
-        foreach (var word in Usual.Keys)
+        foreach (var word in Defaults.Keys)
         {
-            if (server.Word(word) is { } value)
+            if (server.GetOption(word) is { } value)
                 check.Set(word, Value(word, value));
         }
 
-        // HAProxy's limit on a check is inter where no other is set (timeout check).
-        var limit = section.Last("timeout", "check") is { } line ? ImportDurations.Read(line[2], 1) : ImportDurations.Read(server.Word("inter") ?? "2s", 1);
-        check.Set("timeout", ImportDurations.Write(limit is { } given && given > Shortest ? given : limit is null ? TimeSpan.FromSeconds(2) : Shortest));
-        if (limit > (ImportDurations.Read(server.Word("inter") ?? "2s", 1) ?? TimeSpan.Zero))
+        // HAProxy uses inter as the check timeout unless timeout check is set.
+        var timeout = section.Last("timeout", "check") is { } line ? ImportDurations.TryParse(line[2], 1) : ImportDurations.TryParse(server.GetOption("inter") ?? "2s", 1);
+        check.Set("timeout", ImportDurations.Format(timeout is { } given && given > MinDuration ? given : timeout is null ? TimeSpan.FromSeconds(2) : MinDuration));
+        if (timeout > (ImportDurations.TryParse(server.GetOption("inter") ?? "2s", 1) ?? TimeSpan.Zero))
             check.Set("outlast-inter", "true");
     }
 }

@@ -3,37 +3,37 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Import.Haproxy;
 
 /// <summary>
-/// When something holds, as far as it can be said here. What cannot is <see cref="Unknown"/>, and can be taken for true or false, whichever is the
-/// safe side (<see cref="Bound"/>). Made by the operators, which keep it short.
+/// A boolean condition. A part that cannot be imported is <see cref="Unknown"/> and can be replaced by true or false, whichever is safe
+/// (<see cref="Approximate"/>). The factory methods simplify the formulas that they build.
 /// </summary>
 internal abstract record Formula
 {
-    public static readonly Formula True = new Known(true);
-    public static readonly Formula False = new Known(false);
+    public static readonly Formula True = new Constant(true);
+    public static readonly Formula False = new Constant(false);
 
-    /// <summary>Equal for formulas that are written alike.</summary>
+    /// <summary>Equal for structurally identical formulas.</summary>
     public abstract string Key { get; }
 
-    /// <summary>What cannot be asked here, in HAProxy's words.</summary>
+    /// <summary>The parts that cannot be imported, in HAProxy syntax.</summary>
     public virtual IEnumerable<Unknown> Unknowns => [];
 
     public bool IsExact => !Unknowns.Any();
 
-    /// <summary>The same with the reasons, for a remark.</summary>
-    public string Doubts => string.Join("; ", Unknowns.Select(unknown => $"{unknown.What}: {unknown.Why}").Distinct());
+    /// <summary>The unknown parts with their reasons, for use in a warning.</summary>
+    public string UnknownReasons => string.Join("; ", Unknowns.Select(unknown => $"{unknown.SourceText}: {unknown.Reason}").Distinct());
 
-    /// <summary>The acls that it names.</summary>
-    public virtual IEnumerable<AclTest> Tests => [];
+    /// <summary>The ACLs that the formula refers to.</summary>
+    public virtual IEnumerable<ImportedAcl> Acls => [];
 
-    /// <summary>With whatever is unknown taken for the value that makes the whole hold more often, or less often.</summary>
-    public abstract Formula Bound(bool more);
+    /// <summary>Replaces each unknown part by the constant that makes the formula match more often (when widening) or less often.</summary>
+    public abstract Formula Approximate(bool widen);
 
-    /// <summary>Whether both never hold together, as far as can be seen.</summary>
+    /// <summary>True if the two formulas can be shown never to hold together.</summary>
     public virtual bool Excludes(Formula other) => other is Any or All ? other.Excludes(this) : this == False || other == False;
 
-    /// <summary>As a condition of ours; empty for what always holds.</summary>
-    /// <param name="name">Of an acl.</param>
-    public abstract string Write(Func<AclTest, string> name);
+    /// <summary>Formats the formula as a HaActors condition; empty if it is always true.</summary>
+    /// <param name="name">Returns the name of an ACL.</param>
+    public abstract string Write(Func<ImportedAcl, string> name);
 
     public static Formula And(params IEnumerable<Formula> parts)
     {
@@ -46,9 +46,9 @@ internal abstract record Formula
                 all.Add(part);
         }
 
-        // Who passes one test passes none that excludes it.
-        var passed = all.FindAll(part => part is not Negation);
-        all.RemoveAll(part => part is Negation { Part: var not } && passed.Exists(other => other.Excludes(not)));
+        // "p and not q" reduces to p if p excludes q.
+        var positive = all.FindAll(part => part is not Negation);
+        all.RemoveAll(part => part is Negation { Part: var not } && positive.Exists(other => other.Excludes(not)));
         return all.Count switch { 0 => True, 1 => all[0], _ => new All([.. all]) };
     }
 
@@ -63,11 +63,11 @@ internal abstract record Formula
                 any.Add(part);
         }
 
-        // Beside p, "not p and q" says no more than q.
+        // "p or (not p and q)" reduces to "p or q".
         for (var i = 0; i < any.Count; i++)
         {
-            if (any[i] is All all && all.Parts.Where(part => keys.Contains(Not(part).Key)).ToArray() is { Length: > 0 } said)
-                return Or(any.Select((part, index) => index == i ? And(all.Parts.Except(said)) : part).ToArray());
+            if (any[i] is All all && all.Parts.Where(part => keys.Contains(Not(part).Key)).ToArray() is { Length: > 0 } redundant)
+                return Or(any.Select((part, index) => index == i ? And(all.Parts.Except(redundant)) : part).ToArray());
         }
 
         return any.Count switch { 0 => False, 1 => any[0], _ => new Any([.. any]) };
@@ -75,54 +75,54 @@ internal abstract record Formula
 
     public static Formula Not(Formula part) => part switch
     {
-        Known known => known.Value ? False : True,
+        Constant known => known.Value ? False : True,
         Negation negation => negation.Part,
         _ => new Negation(part),
     };
 
     public sealed override string ToString() => Key;
 
-    private sealed record Known(bool Value) : Formula
+    private sealed record Constant(bool Value) : Formula
     {
         public override string Key => Value ? "true" : "false";
 
-        public override Formula Bound(bool more) => this;
+        public override Formula Approximate(bool widen) => this;
 
-        public override string Write(Func<AclTest, string> name) => "";
+        public override string Write(Func<ImportedAcl, string> name) => "";
     }
 
-    /// <summary>An acl holds.</summary>
-    internal sealed record Test(AclTest Acl) : Formula
+    /// <summary>True if an ACL matches.</summary>
+    internal sealed record Test(ImportedAcl Acl) : Formula
     {
-        /// <param name="name">Of the acl; empty: it gets one that says what it looks at.</param>
+        /// <param name="name">The ACL name; empty to generate one from the criterion.</param>
         public static Formula Of(string name, ImmutableArray<AclLine> lines, Statement at) =>
-            new Test(new AclTest(name.Length > 0 ? name : AclTest.NameFor(lines[0]), lines, [.. lines.Select(_ => at)]));
+            new Test(new ImportedAcl(name.Length > 0 ? name : ImportedAcl.NameFor(lines[0]), lines, [.. lines.Select(_ => at)]));
 
         public override string Key => Acl.Key;
 
-        public override IEnumerable<AclTest> Tests => [Acl];
+        public override IEnumerable<ImportedAcl> Acls => [Acl];
 
-        public override Formula Bound(bool more) => this;
+        public override Formula Approximate(bool widen) => this;
 
         public override bool Excludes(Formula other) => other is Test test ? Acl.Excludes(test.Acl) : base.Excludes(other);
 
-        public override string Write(Func<AclTest, string> name) => name(Acl);
+        public override string Write(Func<ImportedAcl, string> name) => name(Acl);
     }
 
-    /// <param name="What">In HAProxy's words.</param>
-    /// <param name="IsWho">It asks who the client is, and so keeps somebody out.</param>
-    internal sealed record Unknown(string What, bool IsWho) : Formula
+    /// <param name="SourceText">The test in HAProxy syntax.</param>
+    /// <param name="IdentifiesClient">True if it tests the client's identity, and so is used for access control.</param>
+    internal sealed record Unknown(string SourceText, bool IdentifiesClient) : Formula
     {
-        /// <summary>What keeps it from being asked here, and what to do about that.</summary>
-        public string Why { get; init; } = "acls cannot ask that here";
+        /// <summary>Why the test cannot be imported, and what to do about it.</summary>
+        public string Reason { get; init; } = "acls cannot ask that here";
 
-        public override string Key => $"? {What}";
+        public override string Key => $"? {SourceText}";
 
         public override IEnumerable<Unknown> Unknowns => [this];
 
-        public override Formula Bound(bool more) => more ? True : False;
+        public override Formula Approximate(bool widen) => widen ? True : False;
 
-        public override string Write(Func<AclTest, string> name) => throw new InvalidOperationException(What);
+        public override string Write(Func<ImportedAcl, string> name) => throw new InvalidOperationException(SourceText);
     }
 
     private sealed record Negation(Formula Part) : Formula
@@ -131,11 +131,11 @@ internal abstract record Formula
 
         public override IEnumerable<Unknown> Unknowns => Part.Unknowns;
 
-        public override IEnumerable<AclTest> Tests => Part.Tests;
+        public override IEnumerable<ImportedAcl> Acls => Part.Acls;
 
-        public override Formula Bound(bool more) => Not(Part.Bound(!more));
+        public override Formula Approximate(bool widen) => Not(Part.Approximate(!widen));
 
-        public override string Write(Func<AclTest, string> name) => Part is Test ? $"not {Part.Write(name)}" : $"not ( {Part.Write(name)} )";
+        public override string Write(Func<ImportedAcl, string> name) => Part is Test ? $"not {Part.Write(name)}" : $"not ( {Part.Write(name)} )";
     }
 
     private sealed record All(ImmutableArray<Formula> Parts) : Formula
@@ -144,13 +144,13 @@ internal abstract record Formula
 
         public override IEnumerable<Unknown> Unknowns => Parts.SelectMany(part => part.Unknowns);
 
-        public override IEnumerable<AclTest> Tests => Parts.SelectMany(part => part.Tests);
+        public override IEnumerable<ImportedAcl> Acls => Parts.SelectMany(part => part.Acls);
 
-        public override Formula Bound(bool more) => And(Parts.Select(part => part.Bound(more)));
+        public override Formula Approximate(bool widen) => And(Parts.Select(part => part.Approximate(widen)));
 
         public override bool Excludes(Formula other) => Parts.Any(part => part.Excludes(other));
 
-        public override string Write(Func<AclTest, string> name) => string.Join(" and ", Parts.Select(part => part is Any ? $"( {part.Write(name)} )" : part.Write(name)));
+        public override string Write(Func<ImportedAcl, string> name) => string.Join(" and ", Parts.Select(part => part is Any ? $"( {part.Write(name)} )" : part.Write(name)));
     }
 
     private sealed record Any(ImmutableArray<Formula> Parts) : Formula
@@ -159,12 +159,12 @@ internal abstract record Formula
 
         public override IEnumerable<Unknown> Unknowns => Parts.SelectMany(part => part.Unknowns);
 
-        public override IEnumerable<AclTest> Tests => Parts.SelectMany(part => part.Tests);
+        public override IEnumerable<ImportedAcl> Acls => Parts.SelectMany(part => part.Acls);
 
-        public override Formula Bound(bool more) => Or(Parts.Select(part => part.Bound(more)));
+        public override Formula Approximate(bool widen) => Or(Parts.Select(part => part.Approximate(widen)));
 
         public override bool Excludes(Formula other) => Parts.All(part => part.Excludes(other));
 
-        public override string Write(Func<AclTest, string> name) => string.Join(" or ", Parts.Select(part => part.Write(name)));
+        public override string Write(Func<ImportedAcl, string> name) => string.Join(" or ", Parts.Select(part => part.Write(name)));
     }
 }

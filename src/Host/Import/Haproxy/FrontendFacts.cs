@@ -2,24 +2,26 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>What is known of the connections of a frontend, or of all frontends before a backend, when its configuration is written.</summary>
-/// <param name="Name">Of the frontend in HAProxy's file; empty: there are several.</param>
-/// <param name="IsTls">Null: some clients speak TLS.</param>
-/// <param name="Ports">Where it listens.</param>
-/// <param name="Addresses">Where it listens, without the ones that stand for all.</param>
-/// <param name="HasCertificate">Each client has shown a good certificate.</param>
-/// <param name="BackendName">The name of a backend here; null if it is not there.</param>
-/// <param name="Userlists">By their names.</param>
+/// <summary>The facts known at import time about the connections of a frontend, or of all frontends that use a backend.</summary>
+/// <param name="Name">The frontend's name in the HAProxy file; empty if there are several.</param>
+/// <param name="IsTls">Null if only some clients use TLS.</param>
+/// <param name="Ports">The listening ports.</param>
+/// <param name="Addresses">The listening addresses, without wildcards.</param>
+/// <param name="HasCertificate">True if every client has presented a valid certificate.</param>
+/// <param name="BackendName">Returns the imported name of a backend, or null if it does not exist.</param>
+/// <param name="Userlists">The userlist sections by name.</param>
 internal sealed record FrontendFacts(
     string Name, bool IsHttp, bool? IsTls, ImmutableArray<string> Ports, ImmutableArray<string> Addresses, bool HasCertificate,
-    Func<string, string?> BackendName, IReadOnlyDictionary<string, HaproxySection> Userlists, VariableBook Variables, RateImport Rates)
+    Func<string, string?> BackendName, IReadOnlyDictionary<string, HaproxySection> Userlists, ImportedVariables Variables, RateImport Rates)
 {
-    /// <summary>The value of a sample that is the same for all connections; null if it is not known here. Truth is 1 and 0.</summary>
-    /// <param name="backend">That the rules belong to; empty: a frontend.</param>
-    public string? Constant(SampleCall fetch, string backend) => fetch.Name switch
+    /// <summary>
+    /// Returns the value of a sample that is the same for all connections, or null if it is not known. Booleans are 1 and 0.
+    /// </summary>
+    /// <param name="backend">The backend that owns the rules; empty for a frontend.</param>
+    public string? GetConstant(SampleCall fetch, string backend) => fetch.Name switch
     {
         "always_true" or "req.proto_http" or "wait_end" => "1",
-        // Who speaks no TLS is let through to a server that knows nothing else.
+        // A client without TLS is passed on to a server that accepts only TLS.
         "req.ssl_hello_type" => "1",
         "always_false" => "0",
         "ssl_fc" when IsTls is { } isTls => isTls ? "1" : "0",

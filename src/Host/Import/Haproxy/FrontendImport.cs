@@ -3,48 +3,49 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Import.Haproxy;
 
 /// <summary>
-/// Writes a <c>frontend</c>, or that half of a <c>listen</c>. TLS, whom it asks for certificates and accept-proxy are properties of a frontend here
-/// and of a bind there: one with binds of several kinds becomes as many, named <c>NAME</c>, <c>NAME-tls</c> and the like.
+/// Writes a <c>frontend</c>, or the frontend part of a <c>listen</c> section. TLS, client authentication and accept-proxy are set per bind
+/// in HAProxy but per frontend in HaActors. A frontend whose binds differ is therefore split into several, named <c>NAME</c>,
+/// <c>NAME-tls</c> and so on.
 /// </summary>
 internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
 {
-    private readonly Remarks _remarks = file.Remarks;
+    private readonly ImportWarnings _warnings = file.Warnings;
 
     public void Write(HoconBlock ha)
     {
-        var binds = section.Lines.Where(line => line.Keyword == "bind").Select(Bind).OfType<BindImport>().ToList();
-        if (section.Head[2].Length > 0 && section.Head[2] != "from" && Bind(section.Head with { Words = ["bind", section.Head[2]] }) is { } inHead)
+        var binds = section.Lines.Where(line => line.Keyword == "bind").Select(ReadBind).OfType<BindImport>().ToList();
+        if (section.Head[2].Length > 0 && section.Head[2] != "from" && ReadBind(section.Head with { Words = ["bind", section.Head[2]] }) is { } inHead)
             binds.Add(inHead);
         if (binds.Count == 0)
         {
-            _remarks.Add(section.Head, $"{section.Title}: listens nowhere (bind), so it is left out");
+            _warnings.Add(section.Head, $"{section.Title}: listens nowhere (bind), so it is left out");
             return;
         }
 
-        var kinds = binds.GroupBy(bind => (bind.Kind, Port: AsksForPort() ? string.Join(',', bind.Endpoints.Select(PortOf).Distinct()) : ""))
+        var kinds = binds.GroupBy(bind => (bind.Kind, Port: UsesDestinationPort() ? string.Join(',', bind.Endpoints.Select(PortOf).Distinct()) : ""))
             .OrderBy(kind => kind.Key.Kind.IsTls).ThenBy(kind => kind.Key.Kind.ClientCa is not null).ThenBy(kind => kind.Key.Kind.AcceptProxy).ToArray();
         for (var i = 0; i < kinds.Length; i++)
-            WriteOne(ha, file.Names.For(section.Name + (i == 0 ? "" : Suffix(kinds[i].Key.Kind, kinds[..i].Select(kind => kind.Key.Kind), i))), [.. kinds[i]], kinds[i].Key.Kind);
+            WriteFrontend(ha, file.Names.For(section.Name + (i == 0 ? "" : Suffix(kinds[i].Key.Kind, kinds[..i].Select(kind => kind.Key.Kind), i))), [.. kinds[i]], kinds[i].Key.Kind);
         foreach (var line in section.Lines)
         {
             if (line.Keyword == "log")
-                file.Global.Log(line);
-            else if (HaproxyKeywords.Instead(line) is { } instead)
-                _remarks.Add(line, $"{line}: {instead}");
+                file.Global.ReadLog(line);
+            else if (HaproxyKeywords.AlternativeFor(line) is { } alternative)
+                _warnings.Add(line, $"{line}: {alternative}");
         }
     }
 
-    private BindImport? Bind(Statement line) => BindImport.Read(line, file.Global, file.Sockets, _remarks);
+    private BindImport? ReadBind(Statement line) => BindImport.Read(line, file.Global, file.Sockets, _warnings);
 
     private static string AddressOf(string endpoint) => endpoint[..endpoint.LastIndexOf(':')].Trim('[', ']');
 
     private static string PortOf(string endpoint) => endpoint[(endpoint.LastIndexOf(':') + 1)..];
 
-    /// <summary>Whether rules ask for the port that clients came to, which is known of a frontend with one.</summary>
-    private bool AsksForPort() =>
+    /// <summary>True if any rule uses the destination port, which is a constant in a frontend with a single port.</summary>
+    private bool UsesDestinationPort() =>
         section.Lines.SelectMany(line => line.Words).Any(word => word.Contains("dst_port", StringComparison.Ordinal) || word.Contains("%fp", StringComparison.Ordinal));
 
-    /// <summary>Says what sets a kind of binds apart from those before it.</summary>
+    /// <summary>Returns a name suffix that distinguishes a group of binds from the earlier groups.</summary>
     private static string Suffix(BindKind kind, IEnumerable<BindKind> before, int index)
     {
         var suffix = (kind.IsTls && before.Any(other => !other.IsTls) ? "-tls" : "")
@@ -55,20 +56,20 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         bool Same(BindKind other) => other.IsTls == kind.IsTls && other.AcceptProxy == kind.AcceptProxy && (other.ClientCa is null) == (kind.ClientCa is null);
     }
 
-    private void WriteOne(HoconBlock ha, string name, ImmutableArray<BindImport> binds, BindKind kind)
+    private void WriteFrontend(HoconBlock ha, string name, ImmutableArray<BindImport> binds, BindKind kind)
     {
         ImmutableArray<string> endpoints = [.. binds.SelectMany(bind => bind.Endpoints).Distinct()];
-        // What clients came to is known from the proxy in front, if there is one.
+        // With accept-proxy, the destination comes from the upstream proxy and is not known at import time.
         ImmutableArray<string> ports = kind.AcceptProxy ? [] : [.. endpoints.Select(PortOf).Distinct()];
         ImmutableArray<string> addresses = kind.AcceptProxy ? [] : [.. endpoints.Select(AddressOf).Where(address => address is not ("*" or "::")).Distinct()];
         var hasCertificate = kind is { Auth: { Verify: "required", CaFile: not null }, AuthByName: "" };
         var facts = new FrontendFacts(
             section.Name, section.IsHttp, kind.IsTls, ports, addresses, hasCertificate, file.BackendName, file.Userlists, file.Variables, file.Rates);
         var block = ha.Block("frontends").Block(name, section.Head);
-        // The order of keys is that in which they are first set.
-        block.List("bind", endpoints);
+        // Keys are written in the order in which they are first set.
+        block.SetList("bind", endpoints);
         block.Set("mode", section.IsHttp ? "http" : "tcp");
-        block.Text("backend", "");
+        block.SetQuoted("backend", "");
         if (section.IsDisabled)
             block.Set("disabled", "true");
         if ((section.Last("maxconn")?[1] ?? file.Global.MaxConnections) is { } maxconn && maxconn != "0")
@@ -79,39 +80,39 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             block.Set("accept-proxy", "true");
         if (binds.Any(bind => bind.DeferAccept))
             block.Set("defer-accept", "true");
-        LogFormatImport.Write(block, section, _remarks);
+        LogFormatImport.Write(block, section, _warnings);
         if ((section.Last("option", "clitcpka") ?? section.Last("option", "tcpka")) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
-        var (closed, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
+        var (loopbackOnlyCause, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
         if (backend is null && section.IsHttp)
             block.Remove(["backend"], null);
         else
-            block.Set("backend", backend ?? file.Nobody(ha));
-        if ((closed ?? binds.FirstOrDefault(bind => bind.Closed is not null)?.Closed) is not null)
-            block.List("bind", endpoints.Select(PortOf).Distinct().Select(port => file.Loopback(port)));
+            block.Set("backend", backend ?? file.AddPlaceholderBackend(ha));
+        if ((loopbackOnlyCause ?? binds.FirstOrDefault(bind => bind.LoopbackOnlyCause is not null)?.LoopbackOnlyCause) is not null)
+            block.SetList("bind", endpoints.Select(PortOf).Distinct().Select(port => file.AllocateLoopbackEndpoint(port)));
     }
 
     private (Statement? Closed, string? Backend) WriteTcp(HoconBlock block, FrontendFacts facts)
     {
-        var rules = new TcpRules(section, facts, file.Backends, _remarks);
+        var rules = new TcpFrontendRuleImport(section, facts, file.Backends, _warnings);
         rules.Read();
-        TimeoutImport.WriteClient(block, section, _remarks);
+        TimeoutImport.WriteClient(block, section, _warnings);
         new RuleWriter(block).Write("connection-rules", rules.Rules);
-        if (rules.Names.Count > 0)
-            block.List("server-names", rules.Names);
-        if (section.Last("tcp-request", "inspect-delay") is { } delay && ImportDurations.Read(delay[2], 1) is { } limit)
-            block.Set("inspect-timeout", ImportDurations.Write(limit), delay);
-        return (rules.Closed, rules.Backend);
+        if (rules.ServerNames.Count > 0)
+            block.SetList("server-names", rules.ServerNames);
+        if (section.Last("tcp-request", "inspect-delay") is { } delay && ImportDurations.TryParse(delay[2], 1) is { } limit)
+            block.Set("inspect-timeout", ImportDurations.Format(limit), delay);
+        return (rules.LoopbackOnlyCause, rules.Backend);
     }
 
     private static void WriteTls(HoconBlock tls, ImmutableArray<BindImport> binds)
     {
-        tls.List("certificates", binds.SelectMany(bind => bind.Certificates).Select(certificate => certificate.File).Distinct());
+        tls.SetList("certificates", binds.SelectMany(bind => bind.Certificates).Select(certificate => certificate.File).Distinct());
         if (binds.SelectMany(bind => bind.Alpn).Distinct().ToArray() is { Length: > 0 } alpn)
-            tls.List("alpn", alpn);
+            tls.SetList("alpn", alpn);
         if (binds.Any(bind => bind.MinVersion is not null))
-            tls.Text("min-version", binds.Select(bind => bind.MinVersion).OfType<string>().First());
-        // Binds of one kind agree on the rest.
+            tls.SetQuoted("min-version", binds.Select(bind => bind.MinVersion).OfType<string>().First());
+        // The binds of one group share the remaining settings.
         binds[0].Options.Write(tls);
         CertificateListImport.Write(tls, binds[0].Kind.Auth, binds[0].AuthByName);
     }

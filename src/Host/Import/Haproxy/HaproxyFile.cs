@@ -2,38 +2,38 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>What the parts of an import have to know of the whole file.</summary>
+/// <summary>The file-wide state that the parts of an HAProxy import share.</summary>
 internal sealed class HaproxyFile
 {
-    private const string NobodyName = "nobody";
+    private const string PlaceholderBackendName = "nobody";
 
-    private readonly HashSet<string> _loopback = [];
-    private readonly HashSet<string> _named = [];
-    private readonly HashSet<int> _forwarding;
-    private readonly HashSet<string> _shared;
+    private readonly HashSet<string> _loopbackEndpoints = [];
+    private readonly HashSet<string> _referencedBackends = [];
+    private readonly HashSet<int> _forwardForLines;
+    private readonly HashSet<string> _sharedBackends;
     private readonly HaproxySection[] _frontends;
     private HashSet<int>? _commonPages;
     private readonly Dictionary<string, IReadOnlyList<(Statement Line, string Name)>> _servers = [];
 
-    public HaproxyFile(ImmutableArray<HaproxySection> sections, HaproxyGlobals global, Remarks remarks)
+    public HaproxyFile(ImmutableArray<HaproxySection> sections, HaproxyGlobals global, ImportWarnings warnings)
     {
-        (Global, Remarks) = (global, remarks);
+        (Global, Warnings) = (global, warnings);
         Sockets = new LocalSockets(sections);
         Userlists = sections.Where(section => section.Head.Keyword == "userlist").DistinctBy(section => section.Name).ToDictionary(section => section.Name);
         ErrorFiles = sections.Where(section => section.Head.Keyword == "http-errors").DistinctBy(section => section.Name).ToDictionary(section => section.Name);
-        (Variables, Rates) = (new VariableBook(sections), new RateImport(sections));
-        _forwarding = [.. sections.Where(section => section.IsFrontend).Select(section => section.Last("option", "forwardfor")).OfType<Statement>().Select(line => line.Line)];
+        (Variables, Rates) = (new ImportedVariables(sections), new RateImport(sections));
+        _forwardForLines = [.. sections.Where(section => section.IsFrontend).Select(section => section.Last("option", "forwardfor")).OfType<Statement>().Select(line => line.Line)];
         _frontends = [.. sections.Where(section => section.IsFrontend && section.IsHttp)];
-        _shared = [.. from section in sections from line in section.Lines where line.Keyword is "default_backend" or "use_backend" && line[1] != section.Name select line[1]];
+        _sharedBackends = [.. from section in sections from line in section.Lines where line.Keyword is "default_backend" or "use_backend" && line[1] != section.Name select line[1]];
         Backends = sections.Where(section => section.IsBackend)
-            .SelectMany(section => ChosenServer.Of(section).Prepend(section))
+            .SelectMany(section => UseServerImport.CreateBackends(section).Prepend(section))
             .DistinctBy(section => section.Name)
             .ToDictionary(section => section.Name);
     }
 
     public HaproxyGlobals Global { get; }
 
-    public Remarks Remarks { get; }
+    public ImportWarnings Warnings { get; }
 
     public LocalSockets Sockets { get; }
 
@@ -43,53 +43,59 @@ internal sealed class HaproxyFile
 
     public IReadOnlyDictionary<string, HaproxySection> ErrorFiles { get; }
 
-    /// <summary>By name, with those that have no servers.</summary>
+    /// <summary>The backends by name, including those without servers.</summary>
     public IReadOnlyDictionary<string, HaproxySection> Backends { get; }
 
-    public VariableBook Variables { get; }
+    public ImportedVariables Variables { get; }
 
     public RateImport Rates { get; }
 
-    /// <summary>The name of a backend here, which is needed then; null if it is not there, or can neither answer nor ask a server.</summary>
+    /// <summary>
+    /// Returns the imported name of a backend and marks it as needed. Returns null if it does not exist, or is a TCP backend without
+    /// servers.
+    /// </summary>
     public string? BackendName(string name)
     {
         if (!Backends.TryGetValue(name, out var backend) || (!backend.IsHttp && Servers(backend).Count == 0))
             return null;
-        _named.Add(name);
+        _referencedBackends.Add(name);
         return Names.For(name);
     }
 
-    /// <summary>Whether a backend has servers, or a frontend sends requests to it, which it answers itself.</summary>
-    public bool IsNeeded(HaproxySection backend) => _named.Contains(backend.Name) || Servers(backend).Count > 0;
+    /// <summary>True if the backend has servers, or a frontend sends it requests that it responds to itself.</summary>
+    public bool IsNeeded(HaproxySection backend) => _referencedBackends.Contains(backend.Name) || Servers(backend).Count > 0;
 
-    /// <summary>Whether requests come to a section as a backend, and not only through its own frontend half.</summary>
-    public bool HasOwnRules(HaproxySection section) => !section.IsFrontend || _shared.Contains(section.Name);
+    /// <summary>True if the section receives requests as a backend, and not only from its own frontend part.</summary>
+    public bool HasOwnRules(HaproxySection section) => !section.IsFrontend || _sharedBackends.Contains(section.Name);
 
-    /// <summary>Whether a frontend has that very line of <c>option forwardfor</c>.</summary>
-    public bool IsOfFrontend(Statement line) => _forwarding.Contains(line.Line);
+    /// <summary>True if this same <c>option forwardfor</c> line also applies to a frontend.</summary>
+    public bool IsFrontendForwardFor(Statement line) => _forwardForLines.Contains(line.Line);
 
-    /// <summary>Whether all frontends answer with that page, so that backends need not.</summary>
+    /// <summary>True if all frontends use this error page, so that backends need not repeat it.</summary>
     public bool IsCommonPage(Statement page)
     {
         _commonPages ??=
         [
-            .. _frontends.Select(frontend => HttpSectionImport.Pages(frontend, this).Values.Select(each => each.Line))
+            .. _frontends.Select(frontend => HttpSectionImport.ErrorPagesByStatus(frontend, this).Values.Select(each => each.Line))
                 .DefaultIfEmpty([])
                 .Aggregate((some, others) => some.Intersect(others)),
         ];
         return _commonPages.Contains(page.Line);
     }
 
-    /// <summary>What is known of whoever comes to a backend, through whichever frontend.</summary>
+    /// <summary>Returns the facts that hold for a backend's connections regardless of the frontend.</summary>
     public FrontendFacts FactsOf(HaproxySection backend) => new("", backend.IsHttp, null, [], [], false, BackendName, Userlists, Variables, Rates);
 
-    /// <summary>The lines of a backend's servers, and their names here. HAProxy takes no two of one name since version 1.8, and asks both before.</summary>
+    /// <summary>
+    /// Returns the server lines of a backend with their imported names. HAProxy rejects duplicate names since version 1.8; earlier versions
+    /// use both servers.
+    /// </summary>
     public IReadOnlyList<(Statement Line, string Name)> Servers(HaproxySection backend)
     {
         if (_servers.TryGetValue(backend.Name, out var known))
             return known;
         foreach (var line in backend.Lines.Where(line => line.Keyword == "server" && !IsReachable(line[2])))
-            Remarks.Add(line, $"server {line[1]} {line[2]}: servers are reached by TCP; let it listen on 127.0.0.1:PORT, and write that; left out until then");
+            Warnings.Add(line, $"server {line[1]} {line[2]}: servers are reached by TCP; let it listen on 127.0.0.1:PORT, and write that; left out until then");
         var names = new ImportNames();
         var seen = new HashSet<string>();
         return _servers[backend.Name] =
@@ -102,20 +108,20 @@ internal sealed class HaproxyFile
 
     private bool IsReachable(string address) => !LocalSockets.IsSocket(address) || Sockets.Address(address) is not null;
 
-    /// <summary>A backend whose only server is disabled, for frontends of mode tcp, of which each needs one.</summary>
-    public string Nobody(HoconBlock ha)
+    /// <summary>Adds a backend whose only server is disabled, because every TCP frontend needs a backend.</summary>
+    public string AddPlaceholderBackend(HoconBlock ha)
     {
-        var server = ha.Block("backends").Block(Names.For(NobodyName)).Block("servers").Block("none");
-        server.Text("address", "127.0.0.1:1");
+        var server = ha.Block("backends").Block(Names.For(PlaceholderBackendName)).Block("servers").Block("none");
+        server.SetQuoted("address", "127.0.0.1:1");
         server.Set("disabled", "true");
-        return Names.For(NobodyName);
+        return Names.For(PlaceholderBackendName);
     }
 
-    /// <summary>An endpoint that only this machine reaches; one of its own for each that asks for the port.</summary>
-    public string Loopback(string port)
+    /// <summary>Returns a loopback endpoint with the given port. Each call gets a different address for that port.</summary>
+    public string AllocateLoopbackEndpoint(string port)
     {
         var host = 1;
-        while (!_loopback.Add($"{host}:{port}"))
+        while (!_loopbackEndpoints.Add($"{host}:{port}"))
             host++;
         return $"127.0.0.{host}:{port}";
     }

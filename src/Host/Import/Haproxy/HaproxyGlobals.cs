@@ -3,8 +3,8 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>Reads <c>global</c>: what counts for the whole file.</summary>
-internal sealed class HaproxyGlobals(HoconBlock ha, Remarks remarks)
+/// <summary>Reads the <c>global</c> section.</summary>
+internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
 {
     private static readonly string[] Facilities =
     [
@@ -12,16 +12,16 @@ internal sealed class HaproxyGlobals(HoconBlock ha, Remarks remarks)
         "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7",
     ];
 
-    private string _authorities = "";
-    private string _certificates = "";
+    private string _caBase = "";
+    private string _crtBase = "";
 
-    /// <summary>Connections of the whole process, which are the limit of a frontend that sets none; null if it is not said.</summary>
+    /// <summary>The process-wide connection limit, which is the default for frontends; null if it is not set.</summary>
     public string? MaxConnections { get; private set; }
 
-    /// <summary>Whether servers are believed without a look at their certificates, unless they say otherwise.</summary>
-    public bool TrustsServers { get; private set; }
+    /// <summary>True if server certificates are not verified unless a server line overrides this.</summary>
+    public bool SkipsServerVerification { get; private set; }
 
-    /// <summary>Lowest version of TLS for clients where it is not the usual one; null: it is.</summary>
+    /// <summary>The minimum TLS version for clients; null for the default.</summary>
     public string? MinTls { get; private set; }
 
     /// <summary>The defaults from <c>ssl-default-bind-*</c>.</summary>
@@ -30,11 +30,11 @@ internal sealed class HaproxyGlobals(HoconBlock ha, Remarks remarks)
     /// <summary>The defaults from <c>ssl-default-server-*</c>.</summary>
     public TlsOptionImport ServerTls { get; private set; } = new();
 
-    /// <summary>A certificate's file by its whole path.</summary>
-    public string Certificate(string file) => Path.Combine(_certificates, file);
+    /// <summary>Returns the full path of a certificate file.</summary>
+    public string CertificatePath(string file) => Path.Combine(_crtBase, file);
 
-    /// <summary>The same of authorities, of which <c>@system-ca</c> are the system's.</summary>
-    public string Authority(string file) => file.StartsWith('@') ? file : Path.Combine(_authorities, file);
+    /// <summary>Returns the full path of a CA file. <c>@system-ca</c> stands for the system's CAs and is left unchanged.</summary>
+    public string CaPath(string file) => file.StartsWith('@') ? file : Path.Combine(_caBase, file);
 
     public void Read(HaproxySection section)
     {
@@ -46,39 +46,39 @@ internal sealed class HaproxyGlobals(HoconBlock ha, Remarks remarks)
                     MaxConnections = line[1];
                     break;
                 case "log":
-                    Log(line);
+                    ReadLog(line);
                     break;
                 case "spread-checks" when line[1].Length > 0:
                     ha.Block("check-defaults").Set("spread-checks", line[1]);
                     break;
                 case "ca-base":
-                    _authorities = line[1];
+                    _caBase = line[1];
                     break;
                 case "crt-base":
-                    _certificates = line[1];
+                    _crtBase = line[1];
                     break;
                 case "ssl-server-verify":
-                    TrustsServers = line[1] == "none";
+                    SkipsServerVerification = line[1] == "none";
                     break;
                 case "ssl-default-bind-options":
-                    MinTls = TlsVersions.Lowest(line, remarks) ?? MinTls;
-                    BindTls = line.Words.Aggregate(BindTls, (options, word) => options.With(word, "", line, remarks));
+                    MinTls = TlsVersions.ReadMinVersion(line, warnings) ?? MinTls;
+                    BindTls = line.Words.Aggregate(BindTls, (options, word) => options.With(word, "", line, warnings));
                     break;
                 case "ssl-default-bind-ciphers" or "ssl-default-bind-ciphersuites" or "ssl-default-bind-curves":
-                    BindTls = BindTls.With(line.Keyword.Split('-')[^1], line[1], line, remarks);
+                    BindTls = BindTls.With(line.Keyword.Split('-')[^1], line[1], line, warnings);
                     break;
                 case "ssl-default-server-ciphers" or "ssl-default-server-ciphersuites" or "ssl-default-server-curves":
-                    ServerTls = ServerTls.With(line.Keyword.Split('-')[^1], line[1], line, remarks);
+                    ServerTls = ServerTls.With(line.Keyword.Split('-')[^1], line[1], line, warnings);
                     break;
-                case "tune.bufsize" when int.TryParse(line[1], out var size) && size > NodeSettings.LeastBufferSize:
-                    ha.Block("node").Set("bufsize", $"{Math.Min(size, NodeSettings.MostBufferSize)}", line);
+                case "tune.bufsize" when int.TryParse(line[1], out var size) && size > NodeSettings.MinBufferSize:
+                    ha.Block("node").Set("bufsize", $"{Math.Min(size, NodeSettings.MaxBufferSize)}", line);
                     break;
             }
         }
     }
 
-    /// <summary>Where sessions are logged; the first line that says so decides, also one of a proxy.</summary>
-    public void Log(Statement line)
+    /// <summary>Imports the session log target. The first line that names one wins, even if it is in a proxy section.</summary>
+    public void ReadLog(Statement line)
     {
         var target = line[1];
         if (target == "global" || ha.Block("log").Block("sessions").Has("to"))
@@ -86,29 +86,29 @@ internal sealed class HaproxyGlobals(HoconBlock ha, Remarks remarks)
         var sessions = ha.Block("log").Block("sessions");
         var address = target.Split('@')[^1];
         if (target is "stdout" or "stderr" || target.StartsWith("fd@", StringComparison.Ordinal))
-            sessions.Text("to", "stdout", line);
+            sessions.SetQuoted("to", "stdout", line);
         else if (target.StartsWith('/'))
-            sessions.Text("to", $"syslog:{target}", line);
+            sessions.SetQuoted("to", $"syslog:{target}", line);
         else if (IPEndPoint.TryParse(address, out var end))
-            sessions.Text("to", $"syslog:{new IPEndPoint(end.Address, end.Port == 0 ? 514 : end.Port)}", line);
+            sessions.SetQuoted("to", $"syslog:{new IPEndPoint(end.Address, end.Port == 0 ? 514 : end.Port)}", line);
         else if (address.Split(':')[0] == "localhost")
-            sessions.Text("to", $"syslog:127.0.0.1:{(address.Split(':') is [_, var port] ? port : "514")}", line);
+            sessions.SetQuoted("to", $"syslog:127.0.0.1:{(address.Split(':') is [_, var port] ? port : "514")}", line);
         else
-            remarks.Add(line, $"log {target}: write log.sessions.to = \"syslog:ADDRESS:PORT\" with its address");
+            warnings.Add(line, $"log {target}: write log.sessions.to = \"syslog:ADDRESS:PORT\" with its address");
         if (sessions.Has("to") && line.Words.Skip(2).FirstOrDefault(word => Facilities.Contains(word)) is { } facility)
             sessions.Set("facility", facility);
     }
 }
 
-/// <summary>Words of HAProxy that choose versions of TLS; here it begins with 1.2, whatever they say.</summary>
+/// <summary>Imports HAProxy's TLS version options. HaActors never uses a version below 1.2.</summary>
 internal static class TlsVersions
 {
-    /// <summary><c>1.3</c> if nothing below is allowed; null: the usual.</summary>
-    public static string? Lowest(Statement line, Remarks remarks)
+    /// <summary>Returns <c>1.3</c> if no lower version is allowed, or null for the default.</summary>
+    public static string? ReadMinVersion(Statement line, ImportWarnings warnings)
     {
-        var least = line.Words.IndexOf("ssl-min-ver") is > 0 and var at ? line[at + 1] : "";
-        if (least is "TLSv1.0" or "TLSv1.1" or "SSLv3" || line.Words.Any(word => word is "force-tlsv10" or "force-tlsv11" or "force-sslv3"))
-            remarks.Add(line, $"{line.Keyword} … {(least.Length > 0 ? $"ssl-min-ver {least}" : "force-…")}: TLS begins with version 1.2; older clients and servers need an update");
-        return least == "TLSv1.3" || line.Words.Any(word => word is "no-tlsv12" or "force-tlsv13") ? "1.3" : null;
+        var minVersion = line.Words.IndexOf("ssl-min-ver") is > 0 and var at ? line[at + 1] : "";
+        if (minVersion is "TLSv1.0" or "TLSv1.1" or "SSLv3" || line.Words.Any(word => word is "force-tlsv10" or "force-tlsv11" or "force-sslv3"))
+            warnings.Add(line, $"{line.Keyword} … {(minVersion.Length > 0 ? $"ssl-min-ver {minVersion}" : "force-…")}: TLS begins with version 1.2; older clients and servers need an update");
+        return minVersion == "TLSv1.3" || line.Words.Any(word => word is "no-tlsv12" or "force-tlsv13") ? "1.3" : null;
     }
 }

@@ -1,33 +1,33 @@
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary><c>haactors import --haproxy</c>: the traffic half of a configuration out of HAProxy's.</summary>
+/// <summary><c>haactors import --haproxy</c>: converts an HAProxy configuration to frontends and backends.</summary>
 internal static class HaproxyImport
 {
-    /// <param name="ha">The block <c>ha</c> that is filled.</param>
-    public static void Read(string name, string text, HoconBlock ha, Remarks remarks)
+    /// <param name="ha">The <c>ha</c> block to fill.</param>
+    public static void Read(string name, string text, HoconBlock ha, ImportWarnings warnings)
     {
-        var sections = HaproxySection.Cut(HaproxyText.Read(name, text, remarks), remarks);
-        var global = new HaproxyGlobals(ha, remarks);
+        var sections = HaproxySection.Split(HaproxyParser.Read(name, text, warnings), warnings);
+        var global = new HaproxyGlobals(ha, warnings);
         foreach (var section in sections.Where(section => section.Head.Keyword == "global"))
             global.Read(section);
-        var file = new HaproxyFile(sections, global, remarks);
+        var file = new HaproxyFile(sections, global, warnings);
         foreach (var section in sections.Where(section => section.IsFrontend))
         {
-            if (!StatsImport.Take(section, ha, file))
+            if (!StatsImport.TryImport(section, ha, file))
                 new FrontendImport(section, file).Write(ha);
         }
 
-        var ports = ClientPorts.Of(sections);
+        var ports = ClientPorts.ByBackend(sections);
         foreach (var (backend, section) in file.Backends.Where(each => file.IsNeeded(each.Value)).ToArray())
             new BackendImport(section, file).Write(ha.Block("backends").Block(file.BackendName(backend)!, section.Head), ports.GetValueOrDefault(backend));
     }
 }
 
-/// <summary>The port at which the clients of a backend connect, which servers without a port have.</summary>
+/// <summary>Finds the port that the clients of a backend connect to, which is the default for servers without a port.</summary>
 internal static class ClientPorts
 {
-    /// <summary>By backends with one; those with several are not in it.</summary>
-    public static Dictionary<string, string> Of(IEnumerable<HaproxySection> sections)
+    /// <summary>Backends that are reached through several ports are omitted.</summary>
+    public static Dictionary<string, string> ByBackend(IEnumerable<HaproxySection> sections)
     {
         var ports = new Dictionary<string, HashSet<string>>();
         foreach (var section in sections.Where(section => section.IsFrontend))

@@ -1,8 +1,8 @@
 namespace HaActors.Host.Import.Haproxy;
 
 /// <summary>
-/// What takes the place of lines that have no counterpart here. Lines that are in none of these tables are carried over, or nothing is missed without
-/// them: threads and buffers of HAProxy's own, where it logs, how it saves packets.
+/// Suggests alternatives for lines that have no counterpart in HaActors. A line that is in none of these tables is either imported or safe
+/// to drop, such as HAProxy's own thread, buffer, logging and packet-saving settings.
 /// </summary>
 internal static class HaproxyKeywords
 {
@@ -44,17 +44,17 @@ internal static class HaproxyKeywords
         ["option transparent"] = "connections go to servers of a backend, not to where they were meant for",
     };
 
-    private static readonly string[] Guards =
+    private static readonly string[] AccessControlKeywords =
         ["acl", "http-request", "tcp-request", "block", "reqdeny", "reqideny", "reqtarpit", "reqitarpit", "use_backend"];
 
-    /// <summary>Null: nothing is missed without it.</summary>
-    public static string? OfSection(string kind) => Sections.GetValueOrDefault(kind);
+    /// <summary>Returns null if the section is safe to drop.</summary>
+    public static string? AlternativeForSection(string kind) => Sections.GetValueOrDefault(kind);
 
-    /// <summary>What to do instead of a line; null: nothing.</summary>
-    public static string? Instead(Statement line) => line.Keyword == "http-error" && HttpSectionImport.HttpError(line) is not null
+    /// <summary>Returns null if no alternative is needed.</summary>
+    public static string? AlternativeFor(Statement line) => line.Keyword == "http-error" && HttpSectionImport.TryConvertHttpError(line) is not null
         ? null
         : Lines.GetValueOrDefault(line.Keyword == "option" ? $"option {line[1]}" : line.Keyword);
 
-    /// <summary>Whether a line may keep somebody out, so that it must not get lost where it cannot be read.</summary>
-    public static bool IsGuard(Statement line) => Guards.Contains(line.Keyword) || line is { Keyword: "stats" };
+    /// <summary>True if the line may restrict access, and so must not be dropped when it cannot be parsed.</summary>
+    public static bool IsAccessControl(Statement line) => AccessControlKeywords.Contains(line.Keyword) || line is { Keyword: "stats" };
 }

@@ -3,28 +3,28 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Import.Haproxy;
 
 /// <summary>
-/// Unix sockets between two proxies of the file, as in front of a proxy that ends TLS for another. Both ends get a port on loopback; a socket with only
-/// one end here is somebody else's.
+/// Maps Unix sockets between two proxies of the file, such as a TLS terminator and its upstream, to loopback ports. A socket with only one
+/// end in the file belongs to another program.
 /// </summary>
 internal sealed class LocalSockets
 {
-    // Below the ports that kernels give to clients, and rarely anybody's.
+    // Below the ephemeral port range, and rarely used.
     private const int FirstPort = 27_100;
 
-    private readonly ImmutableArray<string> _both;
+    private readonly ImmutableArray<string> _pairedSockets;
 
     public LocalSockets(ImmutableArray<HaproxySection> sections)
     {
-        var lines = sections.SelectMany(section => section.Own).ToArray();
+        var lines = sections.SelectMany(section => section.OwnLines).ToArray();
         var bound = lines.Where(line => line.Keyword == "bind").Select(line => Name(line[1])).OfType<string>().ToHashSet();
-        _both = [.. lines.Where(line => line.Keyword == "server").Select(line => Name(line[2])).OfType<string>().Where(bound.Contains).Distinct()];
+        _pairedSockets = [.. lines.Where(line => line.Keyword == "server").Select(line => Name(line[2])).OfType<string>().Where(bound.Contains).Distinct()];
     }
 
-    /// <summary>Whether an address is one of a socket.</summary>
+    /// <summary>True if the address is a Unix socket.</summary>
     public static bool IsSocket(string address) => Name(address) is not null;
 
-    /// <summary>The address that both ends have here; null if there is no other end.</summary>
-    public string? Address(string address) => Name(address) is { } name && _both.IndexOf(name) is >= 0 and var index ? $"127.0.0.1:{FirstPort + index}" : null;
+    /// <summary>Returns the loopback address that replaces the socket at both ends; null if the file has only one end.</summary>
+    public string? Address(string address) => Name(address) is { } name && _pairedSockets.IndexOf(name) is >= 0 and var index ? $"127.0.0.1:{FirstPort + index}" : null;
 
     private static string? Name(string address) =>
         address.StartsWith('/') ? address

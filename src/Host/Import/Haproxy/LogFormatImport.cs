@@ -3,12 +3,12 @@ using HaActors.Net.Proxy;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary><c>log-format</c>: the same text, with a dash in place of what the log does not know here.</summary>
+/// <summary>Imports <c>log-format</c>, replacing unsupported variables by a dash.</summary>
 internal static partial class LogFormatImport
 {
-    public static void Write(HoconBlock frontend, HaproxySection section, Remarks remarks)
+    public static void Write(HoconBlock frontend, HaproxySection section, ImportWarnings warnings)
     {
-        // The last line of these decides.
+        // The last of these lines wins.
         if (section.Lines.LastOrDefault(line => line.Keyword == "log-format" || line is { Words: ["option", "httplog" or "tcplog" or "httpslog", ..] }) is not { Keyword: "log-format" } line)
             return;
         var unknown = new List<string>();
@@ -20,16 +20,16 @@ internal static partial class LogFormatImport
                 return variable.Value;
             if (isKnown)
             {
-                remarks.Add(line, $"log-format: {variable.Value}: only the flags Q, E, M and X are imported");
+                warnings.Add(line, $"log-format: {variable.Value}: only the flags Q, E, M and X are imported");
                 return UnknownFlag().Replace(variable.Value, "");
             }
 
             unknown.Add(variable.Value);
             return "-";
         });
-        frontend.Text("log-format", text, line);
+        frontend.SetQuoted("log-format", text, line);
         if (unknown.Count > 0)
-            remarks.Add(line, $"log-format: {string.Join(' ', unknown.Distinct())}: not known here; the line has a dash there");
+            warnings.Add(line, $"log-format: {string.Join(' ', unknown.Distinct())}: not known here; the line has a dash there");
     }
 
     [GeneratedRegex(@"%(?:\{[^}]*\})?(%|[A-Za-z]+|\[[^\]]*\])")]

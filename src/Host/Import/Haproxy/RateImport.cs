@@ -3,13 +3,13 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Import.Haproxy;
 
 /// <summary>
-/// What a file counts by its clients' addresses: requests and connections within a time, and open connections (<c>stick-table … store</c>, <c>track-sc0 src</c>
-/// and the samples that ask for it; configuration manual, section 7.3.3). What else it counts has no counterpart here.
+/// Imports counters per client address: request rate, connection rate and open connections (<c>stick-table … store</c>, <c>track-sc0
+/// src</c> and the samples that read them; HAProxy manual, section 7.3.3). Other counters have no counterpart.
 /// </summary>
 internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
 {
-    // Of a table that counts open connections only; nobody asks for it.
-    private const string AnyPeriod = "1m";
+    // For a table that counts only open connections, whose period is never used.
+    private const string PlaceholderPeriod = "1m";
 
     private readonly Dictionary<string, Statement> _tables = sections
         .Select(section => (section.Name, Line: section.Last("stick-table")))
@@ -26,72 +26,77 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
            select (section.Name, CounterOf(line[at]), TableOf(line.Words, at, section.Name), line[at + 1] == "src", !line.Words.Any(word => word is "if" or "unless")),
     ];
 
-    /// <summary>A line that tracks, as a rule of ours for requests; null: it counts none that can be asked for here.</summary>
-    public string? Rule(ImmutableArray<string> action, string section) =>
-        Tracked(action, section) is { } table && PeriodOf(table, "http_req_rate") is { } period ? $"track-src {ImportNames.Clean(table)} {period}" : null;
+    /// <summary>Converts a tracking action to a request rule; null if it tracks no supported request counter.</summary>
+    public string? RequestRule(ImmutableArray<string> action, string section) =>
+        TrackedTable(action, section) is { } table && PeriodOf(table, "http_req_rate") is { } period ? $"track-src {ImportNames.Sanitize(table)} {period}" : null;
 
-    /// <summary>The same for connections.</summary>
+    /// <summary>Converts a tracking action to a connection rule; null if it tracks no supported connection counter.</summary>
     public string? ConnectionRule(ImmutableArray<string> action, string section) =>
-        Tracked(action, section) is { } table && (PeriodOf(table, "conn_rate") ?? (Stores(table, "conn_cur") ? AnyPeriod : null)) is { } period
-            ? $"track-src {OfConnections(table)} {period}"
+        TrackedTable(action, section) is { } table && (PeriodOf(table, "conn_rate") ?? (Stores(table, "conn_cur") ? PlaceholderPeriod : null)) is { } period
+            ? $"track-src {ConnectionTableName(table)} {period}"
             : null;
 
-    /// <summary>A criterion of acls for a sample; null: it is none of these, or its clients are not known by their addresses.</summary>
-    /// <param name="isHttp">Whether requests are known.</param>
+    /// <summary>Converts a sample to an ACL criterion; null if the counter is unsupported or is not keyed by client address.</summary>
+    /// <param name="isHttp">True if request counters are available.</param>
     public string? Criterion(SampleCall fetch, string section, bool isHttp)
     {
-        if (Find(fetch, section) is not var (table, what, _) || (what is not ("conn_rate" or "conn_cur") && !(what == "http_req_rate" && isHttp)))
+        if (Find(fetch, section) is not var (table, counterType, _) || (counterType is not ("conn_rate" or "conn_cur") && !(counterType == "http_req_rate" && isHttp)))
             return null;
-        if (what == "conn_cur")
-            return Stores(table, what) ? $"src-conns({OfConnections(table)})" : null;
-        return PeriodOf(table, what) is { } period ? $"src-rate({(what == "conn_rate" ? OfConnections(table) : ImportNames.Clean(table))},{period})" : null;
+        if (counterType == "conn_cur")
+            return Stores(table, counterType) ? $"src-conns({ConnectionTableName(table)})" : null;
+        return PeriodOf(table, counterType) is { } period ? $"src-rate({(counterType == "conn_rate" ? ConnectionTableName(table) : ImportNames.Sanitize(table))},{period})" : null;
     }
 
-    /// <summary>What a sample asks for, and its period, empty with <c>conn_cur</c>; null: limits do not know it, or not all clients are counted.</summary>
-    public (string What, string Period)? Counted(SampleCall fetch, string section) => Find(fetch, section) switch
+    /// <summary>
+    /// Returns the counter that a sample reads and its period (empty for <c>conn_cur</c>). Returns null if limits do not support the
+    /// counter or not all clients are tracked.
+    /// </summary>
+    public (string What, string Period)? GetLimitCounter(SampleCall fetch, string section) => Find(fetch, section) switch
     {
         (var table, "conn_cur", true) when Stores(table, "conn_cur") => ("conn_cur", ""),
-        (var table, ("conn_rate" or "http_req_rate" or "http_err_rate" or "bytes_out_rate") and var what, true) when PeriodOf(table, what) is { } period => (what, period),
+        (var table, ("conn_rate" or "http_req_rate" or "http_err_rate" or "bytes_out_rate") and var counterType, true) when PeriodOf(table, counterType) is { } period => (counterType, period),
         _ => null,
     };
 
-    /// <summary>The table of clients' addresses that a sample asks, and for what; null: there is none, or several.</summary>
+    /// <summary>
+    /// Finds the table, keyed by client address, and the counter that a sample reads; null unless exactly one table matches.
+    /// </summary>
     private (string Table, string What, bool IsAlways)? Find(SampleCall fetch, string section)
     {
         // sc_http_req_rate(0[,TABLE]), sc0_http_req_rate[(TABLE)], src_http_req_rate[(TABLE)].
-        var (who, what) = fetch.Name.Split('_', 2) is [var before, var behind] ? (before, behind) : ("", "");
-        var (counter, named) = who switch
+        var (prefix, counterType) = fetch.Name.Split('_', 2) is [var before, var after] ? (before, after) : ("", "");
+        var (counter, named) = prefix switch
         {
             "sc" => (fetch[0], fetch[1]),
-            "sc0" or "sc1" or "sc2" => (who[2..], fetch[0]),
+            "sc0" or "sc1" or "sc2" => (prefix[2..], fetch[0]),
             "src" => ("", fetch[0].Length > 0 ? fetch[0] : section),
             _ => (null, ""),
         };
         if (counter is null)
             return null;
         var tracks = Array.FindAll(_tracks, track => (counter.Length == 0 || track.Counter == counter) && (named.Length == 0 || track.Table == named));
-        // A backend asks for what its frontend has counted.
+        // A backend reads the counters that its frontend tracks.
         var own = Array.FindAll(tracks, track => track.Section == section);
         var counting = own.Length > 0 ? own : tracks;
-        return counting.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [(var table, true)] ? (table, what, counting.Any(track => track.IsAlways)) : null;
+        return counting.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [(var table, true)] ? (table, counterType, counting.Any(track => track.IsAlways)) : null;
     }
 
-    private string? Tracked(ImmutableArray<string> action, string section) =>
+    private string? TrackedTable(ImmutableArray<string> action, string section) =>
         action is [var name, "src", ..] && name.StartsWith("track-sc", StringComparison.Ordinal) ? TableOf(action, 0, section) : null;
 
-    // Requests and connections of one table are counted apart.
-    private static string OfConnections(string table) => $"{ImportNames.Clean(table)}-conns";
+    // The requests and connections of one stick table are counted in separate tables.
+    private static string ConnectionTableName(string table) => $"{ImportNames.Sanitize(table)}-conns";
 
-    private IEnumerable<string> Stored(string table) => _tables.TryGetValue(table, out var line) ? line.Words.SelectMany(word => word.Split(',')) : [];
+    private IEnumerable<string> StoredCounters(string table) => _tables.TryGetValue(table, out var line) ? line.Words.SelectMany(word => word.Split(',')) : [];
 
-    private bool Stores(string table, string what) => Stored(table).Contains(what);
+    private bool Stores(string table, string counterType) => StoredCounters(table).Contains(counterType);
 
     private string? PeriodOf(string table, string rate) =>
-        Stored(table).FirstOrDefault(word => word.StartsWith(rate + "(", StringComparison.Ordinal)) is { } stored
-            && ImportDurations.Read(stored[(rate.Length + 1)..].TrimEnd(')'), 1) is { } period
+        StoredCounters(table).FirstOrDefault(word => word.StartsWith(rate + "(", StringComparison.Ordinal)) is { } stored
+            && ImportDurations.TryParse(stored[(rate.Length + 1)..].TrimEnd(')'), 1) is { } period
             && period >= TimeSpan.FromSeconds(1)
             && period <= TimeSpan.FromHours(1)
-                ? ImportDurations.Write(period)
+                ? ImportDurations.Format(period)
                 : null;
 
     private static string CounterOf(string word) => word.Replace("track-sc", "").Trim('(', ')');

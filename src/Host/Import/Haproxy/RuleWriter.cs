@@ -1,43 +1,43 @@
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>Writes rules with the acls that they name, which get names of their own where two sections have one for different tests.</summary>
+/// <summary>Writes rules and the ACLs that they use. An ACL is renamed if two sections use the same name for different tests.</summary>
 internal sealed class RuleWriter(HoconBlock frontend)
 {
-    private static readonly string[] Words = ["and", "or", "not", "if"];
+    private static readonly string[] ReservedWords = ["and", "or", "not", "if"];
 
     private readonly Dictionary<string, string> _names = [];
-    private readonly HashSet<string> _taken = [];
+    private readonly HashSet<string> _usedNames = [];
 
     public void Write(string key, IReadOnlyCollection<ImportedRule> rules)
     {
         if (rules.Count > 0)
-            frontend.List(key, rules.Select(rule => new HoconItem(rule.When == Formula.True ? rule.Text : $"{rule.Text} if {Condition(rule.When)}", rule.At)).DistinctBy(item => item.Value));
+            frontend.SetList(key, rules.Select(rule => new HoconItem(rule.When == Formula.True ? rule.Text : $"{rule.Text} if {WriteCondition(rule.When)}", rule.At)).DistinctBy(item => item.Value));
     }
 
-    /// <summary>The condition, with its acls written.</summary>
-    public string Condition(Formula when)
+    /// <summary>Writes the ACLs of a condition and returns the condition's text.</summary>
+    public string WriteCondition(Formula when)
     {
-        foreach (var acl in when.Tests)
-            NameOf(acl);
-        return when.Write(NameOf);
+        foreach (var acl in when.Acls)
+            GetOrWriteAcl(acl);
+        return when.Write(GetOrWriteAcl);
     }
 
-    private string NameOf(AclTest acl)
+    private string GetOrWriteAcl(ImportedAcl acl)
     {
         if (_names.TryGetValue(acl.Key, out var known))
             return known;
-        var name = ImportNames.Clean(acl.Name);
-        if (Words.Contains(name))
+        var name = ImportNames.Sanitize(acl.Name);
+        if (ReservedWords.Contains(name))
             name = $"acl-{name}";
         var free = name;
-        for (var i = 2; !_taken.Add(free); i++)
+        for (var i = 2; !_usedNames.Add(free); i++)
             free = $"{name}-{i}";
         _names[acl.Key] = free;
         var acls = frontend.Block("acls");
         if (acl.Lines is [var line])
-            acls.Text(free, line.ToString(), acl.At[0]);
+            acls.SetQuoted(free, line.ToString(), acl.At[0]);
         else
-            acls.List(free, acl.Lines.Zip(acl.At, (text, at) => new HoconItem(text.ToString(), at)));
+            acls.SetList(free, acl.Lines.Zip(acl.At, (text, at) => new HoconItem(text.ToString(), at)));
         return free;
     }
 }

@@ -6,18 +6,18 @@ namespace HaActors.Host.Import.Haproxy;
 /// <summary>A part of a sample expression: <c>hdr(host)</c>, <c>field(1,:)</c>.</summary>
 internal sealed record SampleCall(string Name, ImmutableArray<string> Arguments)
 {
-    /// <summary>An argument; empty where there are fewer.</summary>
+    /// <summary>The argument at an index; empty if there is none.</summary>
     public string this[int index] => index < Arguments.Length ? Arguments[index] : "";
 
     public override string ToString() => Arguments.IsEmpty ? Name : $"{Name}({string.Join(',', Arguments)})";
 }
 
-/// <summary>What HAProxy takes out of a message or a connection, and how it converts that (configuration manual, section 7.3).</summary>
-/// <param name="Fetch">By the names that are current today.</param>
+/// <summary>An HAProxy sample expression: a fetch from a message or connection, and its converters (HAProxy manual, section 7.3).</summary>
+/// <param name="Fetch">The fetch, with its name normalized.</param>
 internal sealed record Sample(SampleCall Fetch, ImmutableArray<SampleCall> Converters)
 {
-    // Names that mean the same; those with req. in front are the current ones of some, and the short ones of others.
-    private static readonly Dictionary<string, string> Names = new()
+    // Maps synonyms to one name: the current "req." form for some fetches, the short form for others.
+    private static readonly Dictionary<string, string> Aliases = new()
     {
         ["req.hdr"] = "hdr",
         ["req.fhdr"] = "fhdr",
@@ -44,7 +44,7 @@ internal sealed record Sample(SampleCall Fetch, ImmutableArray<SampleCall> Conve
         ["capture.req.method"] = "method",
     };
 
-    /// <summary>Reads <c>FETCH(ARGUMENTS),CONVERTER(ARGUMENTS)…</c>; null if it is none.</summary>
+    /// <summary>Parses <c>FETCH(ARGUMENTS),CONVERTER(ARGUMENTS)…</c>; null if the text is invalid.</summary>
     public static Sample? Parse(string text)
     {
         var calls = new List<SampleCall>();
@@ -66,13 +66,13 @@ internal sealed record Sample(SampleCall Fetch, ImmutableArray<SampleCall> Conve
             at = end + 1;
         }
 
-        return calls is [var fetch, .. var converters] ? new Sample(fetch with { Name = Names.GetValueOrDefault(fetch.Name, fetch.Name) }, [.. converters]) : null;
+        return calls is [var fetch, .. var converters] ? new Sample(fetch with { Name = Aliases.GetValueOrDefault(fetch.Name, fetch.Name) }, [.. converters]) : null;
     }
 
     public override string ToString() => string.Join(',', [Fetch, .. Converters]);
 
-    /// <summary>Arguments have quotes and escapes of their own (section 2.2).</summary>
-    /// <param name="at">Of the opening parenthesis; then behind the closing one.</param>
+    /// <summary>Parses an argument list, which has its own quoting and escaping (section 2.2).</summary>
+    /// <param name="at">On entry, the index of the opening parenthesis; on return, the index after the closing one.</param>
     private static ImmutableArray<string>? Arguments(string text, ref int at)
     {
         var arguments = ImmutableArray.CreateBuilder<string>();

@@ -4,53 +4,55 @@ using System.Text.RegularExpressions;
 namespace HaActors.Host.Import.Haproxy;
 
 /// <summary>
-/// The <c>tls</c> block of a backend, out of what its servers say behind <c>ssl</c>, and what TLS makes of its check. Here all servers of a backend
-/// are spoken to alike, so that those of the first one count.
+/// Builds the <c>tls</c> block of a backend from the <c>ssl</c> options of its servers, and adds TLS to its check. All servers of a
+/// HaActors backend share TLS settings, so those of the first server are used.
 /// </summary>
 internal static partial class ServerTlsImport
 {
-    private static readonly string[] AlgorithmWords = ["ciphers", "ciphersuites", "curves"];
+    private static readonly string[] AlgorithmOptions = ["ciphers", "ciphersuites", "curves"];
 
-    private static readonly string[] Words =
-        ["verify", "ca-file", "sni", "verifyhost", "alpn", "crt", "ssl-min-ver", "crl-file", .. AlgorithmWords];
+    private static readonly string[] TlsOptions =
+        ["verify", "ca-file", "sni", "verifyhost", "alpn", "crt", "ssl-min-ver", "crl-file", .. AlgorithmOptions];
 
-    public static void Write(HoconBlock backend, ImmutableArray<ServerImport> servers, Remarks remarks)
+    public static void Write(HoconBlock backend, ImmutableArray<ServerImport> servers, ImportWarnings warnings)
     {
         if (servers.FirstOrDefault(server => server.Has("ssl")) is not { } first)
             return;
         foreach (var server in servers.Where(server => !server.Has("ssl")))
-            remarks.Add(server.Line, $"server {server.Name}: speaks no TLS there, as {first.Name} does; here all servers of a backend do: give it a backend of its own");
-        foreach (var server in servers.Where(server => server.Has("ssl") && Words.Any(word => server.Word(word) != first.Word(word))))
-            remarks.Add(server.Line, $"server {server.Name}: its TLS is not that of {first.Name}, which the backend has: give it a backend of its own");
+            warnings.Add(server.Line, $"server {server.Name}: speaks no TLS there, as {first.Name} does; here all servers of a backend do: give it a backend of its own");
+        foreach (var server in servers.Where(server => server.Has("ssl") && TlsOptions.Any(word => server.GetOption(word) != first.GetOption(word))))
+            warnings.Add(server.Line, $"server {server.Name}: its TLS is not that of {first.Name}, which the backend has: give it a backend of its own");
         var tls = backend.Block("tls");
         tls.Set("enabled", "true");
-        Trust(tls, first, first.Word("sni"), remarks);
-        if (first.Word("alpn") is { } alpn)
+        WriteVerification(tls, first, first.GetOption("sni"), warnings);
+        if (first.GetOption("alpn") is { } alpn)
         {
             var names = alpn.Split(',');
             if (names is ["h2"])
                 backend.Set("proto", "h2");
             else
-                tls.List("alpn", names.Where(name => name != "h2"));
+                tls.SetList("alpn", names.Where(name => name != "h2"));
         }
 
-        if (first.Word("crt") is { } certificate)
-            tls.Text("certificate", certificate);
-        if (first.Word("ssl-min-ver") == "TLSv1.3")
-            tls.Text("min-version", "1.3");
-        if (first.Word("crl-file") is { } crlFile && first.Word("verify") != "none")
-            tls.Text("crl-file", crlFile);
-        AlgorithmWords.Where(word => first.Word(word) is not null)
-            .Aggregate(first.DefaultTlsOptions, (options, word) => options.With(word, first.Word(word)!, first.Line, remarks))
+        if (first.GetOption("crt") is { } certificate)
+            tls.SetQuoted("certificate", certificate);
+        if (first.GetOption("ssl-min-ver") == "TLSv1.3")
+            tls.SetQuoted("min-version", "1.3");
+        if (first.GetOption("crl-file") is { } crlFile && first.GetOption("verify") != "none")
+            tls.SetQuoted("crl-file", crlFile);
+        AlgorithmOptions.Where(word => first.GetOption(word) is not null)
+            .Aggregate(first.DefaultTlsOptions, (options, word) => options.With(word, first.GetOption(word)!, first.Line, warnings))
             .Write(tls);
     }
 
-    /// <summary>What the check of a server becomes if it goes through TLS: that of its traffic unless it goes elsewhere, or <c>check-ssl</c>.</summary>
-    /// <param name="type">Of the check so far.</param>
-    public static void WriteCheck(HoconBlock check, string type, ServerImport server, Remarks remarks)
+    /// <summary>
+    /// Adds TLS to a server's check if it has <c>check-ssl</c>, or if its traffic uses TLS and the check has no separate address or port.
+    /// </summary>
+    /// <param name="type">The check's type without TLS.</param>
+    public static void WriteCheck(HoconBlock check, string type, ServerImport server, ImportWarnings warnings)
     {
-        var goesElsewhere = server.Word("addr") is not null || server.Word("port") is not null;
-        if (!server.Has("check-ssl") && (!server.Has("ssl") || goesElsewhere || server.Has("no-check-ssl")))
+        var hasOwnTarget = server.GetOption("addr") is not null || server.GetOption("port") is not null;
+        if (!server.Has("check-ssl") && (!server.Has("ssl") || hasOwnTarget || server.Has("no-check-ssl")))
             return;
         switch (type)
         {
@@ -66,35 +68,35 @@ internal static partial class ServerTlsImport
             case "tls":
                 return;
             default:
-                remarks.Add(server.Line, $"server {server.Name} … ssl: a check of type {type} speaks no TLS from the first byte; type = tls looks at the handshake");
+                warnings.Add(server.Line, $"server {server.Name} … ssl: a check of type {type} speaks no TLS from the first byte; type = tls looks at the handshake");
                 return;
         }
 
-        // With the traffic's, the check takes them from the block tls.
-        var name = server.Word("check-sni");
+        // If the traffic uses TLS, the check inherits these settings from the tls block.
+        var name = server.GetOption("check-sni");
         if (!server.Has("ssl"))
-            Trust(check, server, name is null ? null : $"str({name})", remarks);
+            WriteVerification(check, server, name is null ? null : $"str({name})", warnings);
         else if (name is not null)
-            check.Text("sni", name);
+            check.SetQuoted("sni", name);
     }
 
-    private static void Trust(HoconBlock block, ServerImport server, string? sni, Remarks remarks)
+    private static void WriteVerification(HoconBlock block, ServerImport server, string? sni, ImportWarnings warnings)
     {
-        var isVerified = server.Word("verify") != "none";
+        var isVerified = server.GetOption("verify") != "none";
         if (!isVerified)
             block.Set("verify", "none");
-        if (server.Word("ca-file") is { } authorities && authorities != "@system-ca")
-            block.Text("ca-file", authorities);
-        var asked = sni is not null && FixedName().Match(sni) is { Success: true } match ? match.Groups[1].Value : null;
-        if (sni is not null && asked is null)
-            remarks.Add(server.Line, $"server {server.Name} … sni {sni}: a backend asks for one name here; write tls.sni = \"NAME\"");
-        var bound = server.Word("verifyhost");
-        if (asked is not null && bound is not null && bound != asked)
-            remarks.Add(server.Line, $"server {server.Name} … verifyhost {bound}: the name that is asked for, {asked}, is the one that is verified");
-        if ((asked ?? bound) is { } name)
-            block.Text("sni", name);
+        if (server.GetOption("ca-file") is { } caFile && caFile != "@system-ca")
+            block.SetQuoted("ca-file", caFile);
+        var sniName = sni is not null && FixedName().Match(sni) is { Success: true } match ? match.Groups[1].Value : null;
+        if (sni is not null && sniName is null)
+            warnings.Add(server.Line, $"server {server.Name} … sni {sni}: a backend asks for one name here; write tls.sni = \"NAME\"");
+        var verifyHost = server.GetOption("verifyhost");
+        if (sniName is not null && verifyHost is not null && verifyHost != sniName)
+            warnings.Add(server.Line, $"server {server.Name} … verifyhost {verifyHost}: the name that is asked for, {sniName}, is the one that is verified");
+        if ((sniName ?? verifyHost) is { } name)
+            block.SetQuoted("sni", name);
         else if (isVerified)
-            remarks.Add(server.Line, $"server {server.Name} … ssl: verifies no name there; here its certificate must bear the host in its address, or the name that tls.sni gives");
+            warnings.Add(server.Line, $"server {server.Name} … ssl: verifies no name there; here its certificate must bear the host in its address, or the name that tls.sni gives");
     }
 
     [GeneratedRegex(@"^str\(([A-Za-z0-9.-]+)\)$")]

@@ -2,30 +2,30 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>Finds the text of a request that a sample is taken from.</summary>
+/// <summary>Finds the part of a request that a sample is taken from.</summary>
 internal static class TextSample
 {
-    // Clients add the port to the name where it is not the usual one.
-    private static readonly TextShape HostWithoutPort = new("hdr(host)", "^", "[^:]", "(?::[0-9]*)?$");
+    // Clients append the port to the host name if it is not the default.
+    private static readonly SampleLocation HostWithoutPort = new("hdr(host)", "^", "[^:]", "(?::[0-9]*)?$");
 
-    /// <param name="patterns">That the sample is compared with; of one that is turned into small letters only those count that have no others.</param>
-    /// <returns>Null if there is none that acls here can look at.</returns>
-    public static TextShape? Shape(Sample sample, bool isHttp, ref ImmutableArray<AclPattern> patterns)
+    /// <param name="patterns">The patterns to match. After a case converter, only patterns that can still match are kept.</param>
+    /// <returns>Null if ACLs cannot test the sample.</returns>
+    public static SampleLocation? TryLocate(Sample sample, bool isHttp, ref ImmutableArray<AclPattern> patterns)
     {
         var fetch = sample.Fetch;
         var shape = (fetch.Name, fetch.Arguments.Length) switch
         {
-            ("req.ssl_sni", 0) when !isHttp => new TextShape("sni"),
+            ("req.ssl_sni", 0) when !isHttp => new SampleLocation("sni"),
             _ when !isHttp => null,
-            ("path" or "url" or "method", 0) => new TextShape(fetch.Name),
-            ("pathq", 0) => new TextShape("url"),
-            ("query", 0) => new TextShape("url", @"\?"),
-            ("hdr" or "hdr_ip", 1 or 2) when fetch[1] is "" or "1" or "-1" => TextShape.Header(fetch[0], fetch[1]),
-            ("var", 1) => new TextShape($"var({fetch[0]})"),
-            ("fhdr", 1) => new TextShape($"fhdr({fetch[0].ToLowerInvariant()})"),
-            ("cook", 1) => TextShape.Cookie(fetch[0]),
-            ("url_param", 1) => TextShape.Parameter(fetch[0]),
-            // Who asks for a name by TLS asks for it in the request too.
+            ("path" or "url" or "method", 0) => new SampleLocation(fetch.Name),
+            ("pathq", 0) => new SampleLocation("url"),
+            ("query", 0) => new SampleLocation("url", @"\?"),
+            ("hdr" or "hdr_ip", 1 or 2) when fetch[1] is "" or "1" or "-1" => SampleLocation.Header(fetch[0], fetch[1]),
+            ("var", 1) => new SampleLocation($"var({fetch[0]})"),
+            ("fhdr", 1) => new SampleLocation($"fhdr({fetch[0].ToLowerInvariant()})"),
+            ("cook", 1) => SampleLocation.Cookie(fetch[0]),
+            ("url_param", 1) => SampleLocation.Parameter(fetch[0]),
+            // A client sends the same name in the Host header as in SNI.
             ("ssl_fc_sni", 0) => HostWithoutPort,
             _ => null,
         };

@@ -11,14 +11,14 @@ internal sealed record TlsOptionImport(string Ciphers = "", string CipherSuites 
 
     public bool PrefersClientCiphers { get; private init; }
 
-    /// <summary>Applies one keyword. Others than those for TLS change nothing.</summary>
+    /// <summary>Applies one keyword. Keywords unrelated to TLS are ignored.</summary>
     /// <param name="value">The word after the keyword.</param>
-    public TlsOptionImport With(string keyword, string value, Statement line, Remarks remarks) => keyword switch
+    public TlsOptionImport With(string keyword, string value, Statement line, ImportWarnings warnings) => keyword switch
     {
-        "ciphers" => this with { Ciphers = Supported("ciphers", value, line, remarks) },
-        "ciphersuites" => this with { CipherSuites = Supported("ciphersuites", value, line, remarks) },
-        "curves" => this with { Groups = Supported("groups", value, line, remarks) },
-        "ecdhe" when Groups.Length == 0 => this with { Groups = Supported("groups", value, line, remarks) },
+        "ciphers" => this with { Ciphers = FilterSupported("ciphers", value, line, warnings) },
+        "ciphersuites" => this with { CipherSuites = FilterSupported("ciphersuites", value, line, warnings) },
+        "curves" => this with { Groups = FilterSupported("groups", value, line, warnings) },
+        "ecdhe" when Groups.Length == 0 => this with { Groups = FilterSupported("groups", value, line, warnings) },
         "strict-sni" or "no-strict-sni" => this with { StrictSni = keyword == "strict-sni" },
         "no-tls-tickets" or "tls-tickets" => this with { NoTickets = keyword == "no-tls-tickets" },
         "prefer-client-ciphers" => this with { PrefersClientCiphers = true },
@@ -30,7 +30,7 @@ internal sealed record TlsOptionImport(string Ciphers = "", string CipherSuites 
         foreach (var (key, list) in new[] { ("ciphers", Ciphers), ("ciphersuites", CipherSuites), ("groups", Groups) })
         {
             if (list.Length > 0)
-                tls.Text(key, list);
+                tls.SetQuoted(key, list);
         }
 
         if (PrefersClientCiphers)
@@ -41,13 +41,13 @@ internal sealed record TlsOptionImport(string Ciphers = "", string CipherSuites 
             tls.Set("tickets", "false");
     }
 
-    // HAProxy skips names that OpenSSL does not know. The configuration refuses them, so they are removed here.
-    private static string Supported(string key, string list, Statement line, Remarks remarks)
+    // HAProxy skips names that OpenSSL does not know. HaActors rejects them, so they are removed here.
+    private static string FilterSupported(string key, string list, Statement line, ImportWarnings warnings)
     {
         var names = TlsAlgorithmReader.Split(list).ToLookup(name => TlsAlgorithmReader.IsKnown(key, name));
         if (names[false].Any() && !names[true].Any(name => char.IsAsciiLetterOrDigit(name[0])))
         {
-            remarks.Add(line, $"{line.Keyword}: {string.Join(':', names[false])} not imported: this machine's OpenSSL does not support it");
+            warnings.Add(line, $"{line.Keyword}: {string.Join(':', names[false])} not imported: this machine's OpenSSL does not support it");
             return "";
         }
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>Somebody who may log in.</summary>
-/// <param name="Password">Null: only its hash is known.</param>
+/// <summary>A user from a userlist.</summary>
+/// <param name="Password">Null if only the hash is known.</param>
 internal sealed record ImportedUser(string Name, string? Password, ImmutableArray<string> Groups);
 
 /// <summary>Reads a <c>userlist</c> (configuration manual, section 3.4).</summary>

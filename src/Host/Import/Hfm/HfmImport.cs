@@ -9,24 +9,24 @@ namespace HaActors.Host.Import.Hfm;
 /// </summary>
 internal sealed partial class HfmImport
 {
-    // What a rule takes from its group and the file when it does not say otherwise; hfm, configuration.go.
+    // The settings that a rule inherits from its group and the file (hfm, configuration.go).
     private static readonly string[] Inherited = ["status", "runs", "start_delay", "interval", "interval_fail", "timeout_int", "timeout_kill", "change_success_debounce", "change_fail_debounce"];
 
     private readonly HoconBlock _ha;
-    private readonly Remarks _remarks;
+    private readonly ImportWarnings _warnings;
     private readonly ImportNames _names = new();
 
-    private HfmImport(HoconBlock ha, Remarks remarks)
+    private HfmImport(HoconBlock ha, ImportWarnings warnings)
     {
         _ha = ha;
-        _remarks = remarks;
+        _warnings = warnings;
     }
 
-    /// <param name="ha">The block <c>ha</c> that is filled.</param>
-    public static void Read(string file, string text, HoconBlock ha, Remarks remarks) =>
-        new HfmImport(ha, remarks).Level(HfmText.Read(file, text, remarks), ImmutableDictionary<string, HfmField>.Empty, []);
+    /// <param name="ha">The <c>ha</c> block to fill.</param>
+    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings) =>
+        new HfmImport(ha, warnings).ImportGroup(HfmParser.Read(file, text, warnings), ImmutableDictionary<string, HfmField>.Empty, []);
 
-    private void Level(ImmutableArray<HfmField> fields, ImmutableDictionary<string, HfmField> outer, ImmutableArray<string> path)
+    private void ImportGroup(ImmutableArray<HfmField> fields, ImmutableDictionary<string, HfmField> outer, ImmutableArray<string> path)
     {
         var known = outer;
         foreach (var field in fields.Where(field => field.Inner is null))
@@ -34,47 +34,47 @@ internal sealed partial class HfmImport
             if (Inherited.Contains(field.Key))
                 known = known.SetItem(field.Key, field);
             else
-                _remarks.Add(field.At, $"{field.Key}: not a setting of hfm's that rules inherit");
+                _warnings.Add(field.At, $"{field.Key}: not a setting of hfm's that rules inherit");
         }
 
         foreach (var field in fields.Where(field => field.Inner is not null))
         {
             var inner = field.Inner!.Value;
             if (inner.Any(own => own.Key == "test"))
-                Rule(field, inner, known, path.Add(field.Key));
+                ImportRule(field, inner, known, path.Add(field.Key));
             else
-                Level(inner, known, path.Add(field.Key));
+                ImportGroup(inner, known, path.Add(field.Key));
         }
     }
 
-    private void Rule(HfmField rule, ImmutableArray<HfmField> own, ImmutableDictionary<string, HfmField> inherited, ImmutableArray<string> path)
+    private void ImportRule(HfmField rule, ImmutableArray<HfmField> own, ImmutableDictionary<string, HfmField> inherited, ImmutableArray<string> path)
     {
         var all = own.Aggregate(inherited, (fields, field) => fields.SetItem(field.Key, field));
         var name = string.Join('/', path);
         if (Text(all, "status") is "disabled")
         {
-            _remarks.Add(rule.At, $"{name}: disabled, left out");
+            _warnings.Add(rule.At, $"{name}: disabled, left out");
             return;
         }
 
         var backend = _ha.Block("backends").Block(_names.For(name), rule.At);
         var check = backend.Block("check");
         check.Set("type", "program");
-        var (command, arguments) = ProgramImport.Plain([Text(all, "test") ?? "", .. Values(all, "test_arguments")]);
-        check.Text("command", command);
+        var (command, arguments) = ProgramImport.FromArguments([Text(all, "test") ?? "", .. Values(all, "test_arguments")]);
+        check.SetQuoted("command", command);
         if (!arguments.IsEmpty)
-            check.List("arguments", arguments);
-        Pace(check, all);
-        Change(backend, all, "change_success", "notify-up");
-        Change(backend, all, "change_fail", "notify-down");
+            check.SetList("arguments", arguments);
+        WriteTiming(check, all);
+        WriteChangeCommand(backend, all, "change_success", "notify-up");
+        WriteChangeCommand(backend, all, "change_fail", "notify-down");
         if (backend.Has("notify-up") || backend.Has("notify-down"))
             backend.Set("notify-first", "true");
         if (Text(all, "status") is ("always-fail" or "always-success") and var status)
-            _remarks.Add(all["status"].At, $"{name}: status = {status}: the change command runs at the first verdict and at changes, not at each run");
+            _warnings.Add(all["status"].At, $"{name}: status = {status}: the change command runs at the first verdict and at changes, not at each run");
         var server = backend.Block("servers").Block(new ImportNames().For(path[0]));
-        server.Text("address", Address(all, path[0], rule.At));
+        server.SetQuoted("address", Address(all, path[0], rule.At));
         foreach (var field in all.Values.Where(field => !IsKnown(field)))
-            _remarks.Add(field.At, $"{name}: {field.Key} = {string.Join(' ', field.Values)}: not carried over");
+            _warnings.Add(field.At, $"{name}: {field.Key} = {string.Join(' ', field.Values)}: not carried over");
     }
 
     private static bool IsKnown(HfmField field) => field.Key switch
@@ -86,19 +86,20 @@ internal sealed partial class HfmImport
         _ => false,
     };
 
-    private void Pace(HoconBlock check, ImmutableDictionary<string, HfmField> all)
+    private void WriteTiming(HoconBlock check, ImmutableDictionary<string, HfmField> all)
     {
-        // 0, which is hfm's default of both, means back to back, and no limit. Here a look that outlives its interval has failed.
+        // In hfm both default to 0, which means no pause between runs and no timeout. In HaActors a check fails if it outlasts its
+        // interval.
         var inter = Read("interval") is { Ticks: > 0 } interval ? interval : TimeSpan.FromSeconds(1);
-        var limit = Read("timeout_int") is { Ticks: > 0 } given ? given : inter;
-        check.Set("inter", ImportDurations.Write(inter));
-        check.Set("timeout", ImportDurations.Write(limit));
-        if (limit > inter)
-            _remarks.Add(all["timeout_int"].At, $"timeout_int = {Text(all, "timeout_int")}: a test that takes longer than interval ({ImportDurations.Write(inter)}) has failed here");
-        Duration("interval_fail", "downinter", TimeSpan.FromMilliseconds(10));
-        Duration("start_delay", "start-delay", TimeSpan.Zero);
+        var timeout = Read("timeout_int") is { Ticks: > 0 } given ? given : inter;
+        check.Set("inter", ImportDurations.Format(inter));
+        check.Set("timeout", ImportDurations.Format(timeout));
+        if (timeout > inter)
+            _warnings.Add(all["timeout_int"].At, $"timeout_int = {Text(all, "timeout_int")}: a test that takes longer than interval ({ImportDurations.Format(inter)}) has failed here");
+        WriteDuration("interval_fail", "downinter", TimeSpan.FromMilliseconds(10));
+        WriteDuration("start_delay", "start-delay", TimeSpan.Zero);
         if (Read("timeout_kill") is { } kill && kill - (Read("timeout_int") ?? TimeSpan.Zero) is var after && after > TimeSpan.Zero)
-            check.Set("kill-after", ImportDurations.Write(after));
+            check.Set("kill-after", ImportDurations.Format(after));
         if (Text(all, "runs") is { } runs && runs != "0")
             check.Set("runs", runs);
         if (Text(all, "status") is ("always-fail" or "always-success") and var status)
@@ -108,28 +109,28 @@ internal sealed partial class HfmImport
 
         TimeSpan? Read(string key)
         {
-            var duration = Text(all, key) is { } text ? ImportDurations.Read(text, 1000) : null;
+            var duration = Text(all, key) is { } text ? ImportDurations.TryParse(text, 1000) : null;
             if (duration is null && all.TryGetValue(key, out var field))
-                _remarks.Add(field.At, $"{key} = {string.Join(' ', field.Values)}: not a duration, and left out");
+                _warnings.Add(field.At, $"{key} = {string.Join(' ', field.Values)}: not a duration, and left out");
             return duration;
         }
 
-        void Duration(string key, string ours, TimeSpan least)
+        void WriteDuration(string key, string targetKey, TimeSpan min)
         {
             if (Read(key) is { } duration)
-                check.Set(ours, ImportDurations.Write(duration < least ? least : duration), all[key].At);
+                check.Set(targetKey, ImportDurations.Format(duration < min ? min : duration), all[key].At);
         }
     }
 
-    private static void Change(HoconBlock backend, ImmutableDictionary<string, HfmField> all, string key, string ours)
+    private static void WriteChangeCommand(HoconBlock backend, ImmutableDictionary<string, HfmField> all, string key, string targetKey)
     {
         if (Text(all, key) is not { } program)
             return;
-        var (command, arguments) = ProgramImport.Plain([program, .. Values(all, key + "_arguments")]);
-        backend.List(ours, [command, .. arguments]);
+        var (command, arguments) = ProgramImport.FromArguments([program, .. Values(all, key + "_arguments")]);
+        backend.SetList(targetKey, [command, .. arguments]);
     }
 
-    /// <summary>hfm does not say where a service is; the address of a URL among the arguments does as a rule.</summary>
+    /// <summary>hfm does not specify a service's address, but a URL in the test arguments usually does.</summary>
     private string Address(ImmutableDictionary<string, HfmField> all, string group, Statement at)
     {
         foreach (var argument in Values(all, "test_arguments"))
@@ -138,9 +139,9 @@ internal sealed partial class HfmImport
                 return $"{uri.Host}:{uri.Port}";
         }
 
-        // The check is a program, so that only traffic would go there.
+        // The check runs a program, so this placeholder would only be used for traffic.
         var address = $"{new ImportNames().For(group)}:1";
-        _remarks.Add(at, $"{group}: hfm does not say where the server is; before traffic goes to it, put its address and port in place of {address}");
+        _warnings.Add(at, $"{group}: hfm does not say where the server is; before traffic goes to it, put its address and port in place of {address}");
         return address;
     }
 

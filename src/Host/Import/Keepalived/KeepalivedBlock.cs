@@ -2,15 +2,15 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Keepalived;
 
-/// <summary>A statement of keepalived's file with what stands in the braces behind it; the file itself is one without words' meaning.</summary>
+/// <summary>A keepalived statement and the contents of its braces. The file itself is a block whose head has no meaning.</summary>
 /// <param name="Inner">Empty for a plain statement.</param>
 internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<KeepalivedBlock> Inner)
 {
     public string Keyword => Head.Keyword;
 
-    /// <summary>The last statement of that keyword inside; null if there is none.</summary>
+    /// <summary>Returns the last nested statement with the keyword, or null.</summary>
     public KeepalivedBlock? Last(string keyword) => Inner.LastOrDefault(inner => inner.Keyword == keyword);
 
-    /// <summary>The words behind the last statement of that keyword; empty if there is none.</summary>
+    /// <summary>Returns the arguments of the last nested statement with the keyword; empty if there is none.</summary>
     public string Value(string keyword) => Last(keyword) is { } found ? string.Join(' ', found.Head.Arguments) : "";
 }

@@ -2,10 +2,12 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Keepalived;
 
-/// <summary><c>global_defs</c>: what its instances take when they do not say otherwise.</summary>
-internal sealed class KeepalivedGlobals(Remarks remarks)
+/// <summary>Reads <c>global_defs</c>, which holds the defaults for instances.</summary>
+internal sealed class KeepalivedGlobals(ImportWarnings warnings)
 {
-    /// <summary>What instances and, with vrrp_ in front, the globals say of gratuitous ARP; keys of ours without the word master.</summary>
+    /// <summary>
+    /// The gratuitous ARP options of an instance. The global forms have the prefix vrrp_; the HaActors keys omit "master".
+    /// </summary>
     public static readonly string[] GarpKeywords =
     [
         "garp_master_delay", "garp_master_repeat", "garp_master_refresh", "garp_master_refresh_repeat", "garp_lower_prio_delay", "garp_lower_prio_repeat", "garp_interval",
@@ -14,39 +16,42 @@ internal sealed class KeepalivedGlobals(Remarks remarks)
     private readonly Dictionary<string, string> _garp = [];
     private readonly Dictionary<string, Statement> _flags = [];
 
-    /// <summary>VRRP version of instances that name none: 2, as keepalived has it.</summary>
+    /// <summary>The default VRRP version of instances. keepalived's default is 2.</summary>
     public string Version { get; private set; } = "2";
 
-    /// <summary>Whether instances follow the RFC to the letter, unless they say otherwise.</summary>
+    /// <summary>True if instances follow the RFC strictly by default.</summary>
     public bool IsStrict { get; private set; }
 
-    /// <summary>Name of the machine; empty if it is not given.</summary>
+    /// <summary>The machine's name; empty if it is not set.</summary>
     public string RouterId { get; private set; } = "";
 
-    /// <summary>Of the names of links for virtual MACs.</summary>
+    /// <summary>The name prefix of virtual MAC interfaces.</summary>
     public string? VmacPrefix { get; private set; }
 
-    /// <summary>Idle connections of virtual servers are kept for so long: ipvsadm(8) --set, whose default is the kernel's 900 s.</summary>
+    /// <summary>The idle timeout of virtual server connections (ipvsadm(8) --set). The kernel's default is 900 s.</summary>
     public TimeSpan IdleTimeout { get; private set; } = TimeSpan.FromSeconds(900);
 
-    /// <summary>Who gets mail, with or without a name in front.</summary>
+    /// <summary>The mail recipients, each with an optional display name.</summary>
     public ImmutableArray<string> MailTo { get; private set; } = [];
 
     public string MailFrom { get; private set; } = "";
 
-    /// <summary>The line of another machine's mail server; null: there is none.</summary>
+    /// <summary>The line that names a remote mail server; null if there is none.</summary>
     public Statement? MailServer { get; private set; }
 
-    /// <summary>Value of a <c>garp_…</c> keyword without the <c>vrrp_</c> in front; null if it is not given.</summary>
+    /// <summary>Returns the value of a <c>garp_…</c> keyword, given without the <c>vrrp_</c> prefix; null if it is not set.</summary>
     public string? Garp(string keyword) => _garp.GetValueOrDefault(keyword);
 
-    /// <summary>Whom a program runs as: <c>USER [GROUP]</c> from a word on, of which a colon before the group adds the user's other groups.</summary>
-    public static string User(Statement line, int at) => line[at + 1].TrimStart(':') is { Length: > 0 } group ? $"{line[at]}:{group}" : line[at];
+    /// <summary>
+    /// Parses the <c>USER [GROUP]</c> of a program, starting at the given word. A colon before the group adds the user's supplementary
+    /// groups.
+    /// </summary>
+    public static string ParseUser(Statement line, int at) => line[at + 1].TrimStart(':') is { Length: > 0 } group ? $"{line[at]}:{group}" : line[at];
 
-    /// <summary>A switch such as <c>smtp_alert</c>; null if it is not given.</summary>
+    /// <summary>Returns a flag such as <c>smtp_alert</c>; null if it is not set.</summary>
     public bool? Flag(string keyword) => _flags.TryGetValue(keyword, out var line) ? IsOn(line) : null;
 
-    /// <summary>keepalived.conf(5), BOOL: a switch without a word is on.</summary>
+    /// <summary>keepalived.conf(5), BOOL: a flag without a value is on.</summary>
     public static bool IsOn(Statement line) => line[1] is "" or "on" or "true" or "yes";
 
     public void Read(KeepalivedBlock block, HoconBlock ha)
@@ -66,15 +71,15 @@ internal sealed class KeepalivedGlobals(Remarks remarks)
                     _garp["garp_master_repeat"] = "1";
                     _garp["garp_master_delay"] = "0";
                     break;
-                case "vrrp_startup_delay" when ImportDurations.Read(head[1], 1000) is { } delay:
-                    ha.Block("vip-defaults").Set("startup-delay", ImportDurations.Write(delay));
+                case "vrrp_startup_delay" when ImportDurations.TryParse(head[1], 1000) is { } delay:
+                    ha.Block("vip-defaults").Set("startup-delay", ImportDurations.Format(delay));
                     break;
                 case "v3_checksum_as_v2" when IsOn(head):
                     ha.Block("vip-defaults").Set("checksum", "message");
                     break;
                 case "vrrp_strict":
                     IsStrict = true;
-                    remarks.Add(head, "vrrp_strict: packets to the addresses are taken all the same; accept = false drops them, as there");
+                    warnings.Add(head, "vrrp_strict: packets to the addresses are taken all the same; accept = false drops them, as there");
                     break;
                 case "vmac_prefix":
                     VmacPrefix = head[1];
@@ -82,11 +87,11 @@ internal sealed class KeepalivedGlobals(Remarks remarks)
                 case "router_id":
                     RouterId = head[1];
                     break;
-                case "lvs_timeouts" when head.Words.IndexOf("tcp") is > 0 and var at && ImportDurations.Read(head[at + 1], 1000) is { } idle:
+                case "lvs_timeouts" when head.Words.IndexOf("tcp") is > 0 and var at && ImportDurations.TryParse(head[at + 1], 1000) is { } idle:
                     IdleTimeout = idle;
                     break;
                 case "script_user":
-                    ha.Block("node").Text("script-user", User(head, 1), head);
+                    ha.Block("node").SetQuoted("script-user", ParseUser(head, 1), head);
                     break;
                 case "notification_email":
                     MailTo = [.. inner.Inner.SelectMany(line => line.Head.Words)];
@@ -101,15 +106,15 @@ internal sealed class KeepalivedGlobals(Remarks remarks)
                     _flags[head.Keyword] = head;
                     break;
                 default:
-                    if (Instead(head) is { } instead)
-                        remarks.Add(head, $"{head}: {instead}");
+                    if (AlternativeFor(head) is { } alternative)
+                        warnings.Add(head, $"{head}: {alternative}");
                     break;
             }
         }
     }
 
-    /// <summary>Null: nothing needs to be done about it.</summary>
-    private static string? Instead(Statement head) => head.Keyword switch
+    /// <summary>Returns null if the line is safe to drop.</summary>
+    private static string? AlternativeFor(Statement head) => head.Keyword switch
     {
         "vrrp_mcast_group4" or "vrrp_mcast_group6" => "adverts go to 224.0.0.18 and ff02::12: beside other routers there, take other ids, or unicast-peers",
         "notify_fifo" or "vrrp_notify_fifo" or "lvs_notify_fifo" or "notify_fifo_script" or "vrrp_notify_fifo_script" or "lvs_notify_fifo_script" =>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Keepalived;
 
-/// <summary><c>vrrp_sync_group</c>: <c>together</c>, and what it says of all its instances is given to each of them.</summary>
+/// <summary>Imports <c>vrrp_sync_group</c> as <c>together</c>, and copies the group's settings to each of its instances.</summary>
 internal sealed class SyncGroupImport
 {
     private readonly KeepalivedBlock _group;
@@ -10,21 +10,23 @@ internal sealed class SyncGroupImport
     public SyncGroupImport(KeepalivedBlock group)
     {
         _group = group;
-        // Names may stand in one line or in several.
+        // The names may be on one line or several.
         Members = [.. group.Inner.Where(inner => inner.Keyword == "group").SelectMany(inner => inner.Inner).SelectMany(line => line.Head.Words)];
     }
 
     public ImmutableArray<string> Members { get; }
 
-    /// <summary>Has a VIP stay with those of the other instances.</summary>
-    public void Bind(HoconBlock vip)
+    /// <summary>Keeps a VIP on the same node as the VIPs of the other instances.</summary>
+    public void WriteTogether(HoconBlock vip)
     {
         if (Members.Length > 1)
-            vip.Set("together", ImportNames.Clean(_group.Head[1]), _group.Head);
+            vip.Set("together", ImportNames.Sanitize(_group.Head[1]), _group.Head);
     }
 
-    /// <summary>Lines of the group that count for an instance beside its own. Programs are run once for the group, so that its first instance has them.</summary>
-    public IEnumerable<KeepalivedBlock> Shared(KeepalivedBlock instance) => _group.Inner.Where(inner => inner.Keyword switch
+    /// <summary>
+    /// Returns the group's lines that also apply to an instance. Notify programs run once per group, so only the first instance gets them.
+    /// </summary>
+    public IEnumerable<KeepalivedBlock> InheritedBy(KeepalivedBlock instance) => _group.Inner.Where(inner => inner.Keyword switch
     {
         "track_script" or "track_interface" or "track_file" or "track_process" or "track_bfd" => true,
         "notify" or "notify_master" or "notify_backup" or "notify_fault" or "notify_stop" or "smtp_alert" => instance.Head[1] == Members[0] && instance.Last(inner.Keyword) is null,

@@ -3,16 +3,16 @@ using System.Net;
 
 namespace HaActors.Host.Import.Keepalived;
 
-/// <summary>The addresses of a <c>vrrp_instance</c>, those of its adverts first.</summary>
+/// <summary>Reads the addresses of a <c>vrrp_instance</c>, the advertised ones first.</summary>
 internal static class VrrpAddresses
 {
-    /// <summary>Most addresses of a VIP here; keepalived moves what does not fit into an advert along with it.</summary>
-    private const int Most = 20;
+    /// <summary>The HaActors limit per VIP. keepalived also moves addresses that do not fit into an advert.</summary>
+    private const int MaxAddresses = 20;
 
-    private static readonly string[] Valued = ["dev", "brd", "broadcast", "scope", "label", "peer", "preferred_lft", "track_group"];
+    private static readonly string[] OptionsWithValue = ["dev", "brd", "broadcast", "scope", "label", "peer", "preferred_lft", "track_group"];
 
     /// <param name="link">The interface of the instance.</param>
-    public static ImmutableArray<HoconItem> Read(KeepalivedBlock instance, string link, Remarks remarks)
+    public static ImmutableArray<HoconItem> Read(KeepalivedBlock instance, string link, ImportWarnings warnings)
     {
         var addresses = ImmutableArray.CreateBuilder<HoconItem>();
         foreach (var head in instance.Inner
@@ -20,31 +20,31 @@ internal static class VrrpAddresses
             .SelectMany(block => block.Inner.Select(line => line.Head)))
         {
             if (Prefix(head.Keyword) is not { } prefix)
-                remarks.Add(head, $"{head.Keyword}: must be an address");
-            else if (addresses.Count == Most)
-                remarks.Add(head, $"{head.Keyword}: a VIP has {Most} addresses at most; give this one to another VIP");
+                warnings.Add(head, $"{head.Keyword}: must be an address");
+            else if (addresses.Count == MaxAddresses)
+                warnings.Add(head, $"{head.Keyword}: a VIP has {MaxAddresses} addresses at most; give this one to another VIP");
             else
                 addresses.Add(new HoconItem(prefix, head));
-            RemarkRest(head, link, remarks);
+            WarnAboutOptions(head, link, warnings);
         }
 
         return addresses.ToImmutable();
     }
 
-    /// <summary>keepalived's default for an address without a prefix is the address alone.</summary>
+    /// <summary>In keepalived, an address without a prefix length is a host address.</summary>
     private static string? Prefix(string text) =>
         text.Split('/') is [var host, .. var length] && IPAddress.TryParse(host, out var address)
             ? $"{address}/{(length.Length > 0 ? length[0] : address.GetAddressBytes().Length * 8)}"
             : null;
 
-    private static void RemarkRest(Statement head, string link, Remarks remarks)
+    private static void WarnAboutOptions(Statement head, string link, ImportWarnings warnings)
     {
-        for (var i = 1; i < head.Words.Length; i += Valued.Contains(head[i]) ? 2 : 1)
+        for (var i = 1; i < head.Words.Length; i += OptionsWithValue.Contains(head[i]) ? 2 : 1)
         {
             if (head[i] == "dev" && link.Length > 0 && head[i + 1] != link)
-                remarks.Add(head, $"{head.Keyword} dev {head[i + 1]}: a VIP has one interface; give that address a VIP of its own");
+                warnings.Add(head, $"{head.Keyword} dev {head[i + 1]}: a VIP has one interface; give that address a VIP of its own");
             else if (head[i] == "peer")
-                remarks.Add(head, $"{head.Keyword} peer {head[i + 1]}: addresses have no peer here; notify-master can run ip address change {head.Keyword} peer {head[i + 1]} dev {link}");
+                warnings.Add(head, $"{head.Keyword} peer {head[i + 1]}: addresses have no peer here; notify-master can run ip address change {head.Keyword} peer {head[i + 1]} dev {link}");
         }
     }
 }

@@ -88,7 +88,7 @@ internal static partial class FilterListing
                 while (output.Length < MaxLength && child.Output.Receive(buffer) is > 0 and var length)
                     output.Write(buffer, 0, length);
                 // A partial listing may lack the rule that accepts the connections.
-                return output.Length < MaxLength && child.Ended.Wait(ReadTimeout) && child.Ended.Result == 0
+                return output.Length < MaxLength && child.Completion.Wait(ReadTimeout) && child.Completion.Result == 0
                     ? Encoding.UTF8.GetString(output.GetBuffer(), 0, (int)output.Length)
                     : "";
             }

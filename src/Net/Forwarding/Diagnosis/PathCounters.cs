@@ -52,7 +52,7 @@ internal sealed partial class PathCounters
                 text.Append($"add counter {Table} {stage}{i}\n");
             foreach (var (index, match) in matches)
             {
-                var condition = stage == "untracked" ? $"{match.Arriving} fib daddr type local" : $"ct status dnat {match.Begun}";
+                var condition = stage == "untracked" ? $"{match.BeforeNat} fib daddr type local" : $"ct status dnat {match.AfterNat}";
                 text.Append($"add rule {Table} {stage} {condition} counter name {stage}{index} accept\n");
             }
         }

@@ -106,7 +106,7 @@ internal sealed partial class Topology : IDisposable
         end = NetlinkMessage.Append(_buffer, end, Destination, bytes);
         NetlinkMessage.End(_buffer, end);
         ReadOnlySpan<byte> reply = _buffer.AsSpan(0, _socket.Send(_buffer.AsSpan(0, end)) == 0 ? Math.Max(0, _socket.Receive(_buffer)) : 0);
-        if (!NetlinkMessage.TryTake(ref reply, out var type, out var body) || type != NewRoute
+        if (!NetlinkMessage.TryReadNext(ref reply, out var type, out var body) || type != NewRoute
             || !devices.TryGetValue(NumberIn(body[HeadSize..], RouteOutput), out var device))
         {
             return null;

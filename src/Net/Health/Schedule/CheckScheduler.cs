@@ -6,17 +6,17 @@ using HaActors.Net.Proxy;
 namespace HaActors.Net.Health.Schedule;
 
 /// <summary>
-/// The thread that all checks of a node run on time by: a timer wheel, an epoll for tcp checks, and a queue of what others want. It waits for
-/// nobody and allocates nothing per tcp probe.
+/// Schedules all health checks of a node on one thread, with a timer wheel, an epoll for TCP checks and a command queue. It does no
+/// blocking work and does not allocate per TCP probe.
 /// </summary>
 public sealed class CheckScheduler : ICheckScheduler
 {
     private const int EventsPerWait = 512;
     private const ulong WakeToken = ulong.MaxValue;
-    private const long ShortestQuiet = 10_000;
-    private const long QuietPerCheck = 25;
+    private const long MinUnchangedReportInterval = 10_000;
+    private const long UnchangedReportSpacing = 25;
 
-    // 33 s: beyond most intervals.
+    // Covers 33 s, which is longer than most intervals.
     private const int WheelSlots = 4096;
 
     private readonly ConcurrentQueue<Action> _changes = new();
@@ -27,45 +27,45 @@ public sealed class CheckScheduler : ICheckScheduler
     private bool _isStopping;
     private readonly Lock _wakeGate = new();
     private int _isDisposed;
-    private bool _isOver;
+    private bool _isWakeClosed;
 
     /// <exception cref="LinuxException">The process has no descriptors left.</exception>
     public CheckScheduler()
     {
         _epoll = new Epoll(EventsPerWait);
-        Sockets = new ConnectSockets(_epoll);
+        Sockets = new ConnectSocketPool(_epoll);
         Wheel = new TimerWheel(Now, WheelSlots);
         _epoll.Add(_wake.Fd, EpollEvents.In, WakeToken);
         _thread = new Thread(Run) { Name = "ha-checks", IsBackground = true };
         _thread.Start();
     }
 
-    /// <summary>Probes that have ended since start.</summary>
+    /// <summary>Probes completed since startup.</summary>
     public long Probes { get; internal set; }
 
     /// <summary>
-    /// Milliseconds after which a check without news tells how long its last probe took: ten seconds, or as many as keep all of them at forty words a
-    /// second, since each goes through half of the node.
+    /// Milliseconds after which a check with an unchanged result reports the duration of its last probe. It is ten seconds, or longer to
+    /// keep the total at forty reports a second, because each report passes through much of the node.
     /// </summary>
-    internal long QuietInterval => Math.Max(ShortestQuiet, _all.Count * QuietPerCheck);
+    internal long UnchangedReportInterval => Math.Max(MinUnchangedReportInterval, _all.Count * UnchangedReportSpacing);
 
-    internal ConnectSockets Sockets { get; }
+    internal ConnectSocketPool Sockets { get; }
 
     internal TimerWheel Wheel { get; }
 
-    internal QuietWords Quiet { get; } = new();
+    internal UnchangedResultBatcher UnchangedResults { get; } = new();
 
     /// <summary>Milliseconds on the system's coarse monotonic clock, read once per turn.</summary>
     internal long Now { get; private set; } = Environment.TickCount64;
 
-    public IScheduledCheck Start(CheckSettings check, IProbe probe, CheckStart start, Action<CheckReport> told)
+    public IScheduledCheck Start(CheckSettings check, IProbe probe, CheckStart start, Action<CheckReport> onReport)
     {
         var started = new StartedCheck(this);
         Post(() =>
         {
             ScheduledCheck scheduled = probe is TcpProbe tcp
-                ? new ConnectCheck(this, check, tcp.Target, start, told)
-                : new TaskCheck(this, check, probe, start, told);
+                ? new ConnectCheck(this, check, tcp.Target, start, onReport)
+                : new TaskCheck(this, check, probe, start, onReport);
             started.Check = scheduled;
             _all.Add(scheduled);
             scheduled.Begin();
@@ -73,7 +73,7 @@ public sealed class CheckScheduler : ICheckScheduler
         return started;
     }
 
-    /// <summary>Ends every check and the thread.</summary>
+    /// <summary>Stops all checks and the thread.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -89,21 +89,21 @@ public sealed class CheckScheduler : ICheckScheduler
         _epoll.Dispose();
         lock (_wakeGate)
         {
-            _isOver = true;
+            _isWakeClosed = true;
             _wake.Dispose();
         }
     }
 
-    /// <summary>Runs something on the scheduler's thread; from any thread.</summary>
+    /// <summary>Runs an action on the scheduler's thread. Thread-safe.</summary>
     internal void Post(Action change)
     {
         _changes.Enqueue(change);
         if (Thread.CurrentThread == _thread)
             return;
-        // A probe that was given up may end when the scheduler is gone.
+        // An aborted probe may complete after the scheduler is disposed.
         lock (_wakeGate)
         {
-            if (!_isOver)
+            if (!_isWakeClosed)
                 _wake.Signal();
         }
     }
@@ -128,18 +128,18 @@ public sealed class CheckScheduler : ICheckScheduler
             while (_changes.TryDequeue(out var change))
                 change();
             Wheel.Advance(Now);
-            Sockets.Settle();
-            Quiet.Tell(Now);
+            Sockets.PollPending();
+            UnchangedResults.FlushIfDue(Now);
         }
     }
 
-    /// <summary>What the caller holds: the check itself is made on the thread that it belongs to.</summary>
+    /// <summary>The caller's handle. The check itself is created on the scheduler's thread.</summary>
     private sealed class StartedCheck(CheckScheduler scheduler) : IScheduledCheck
     {
         /// <summary>Set and read on the scheduler's thread.</summary>
         public ScheduledCheck? Check { get; set; }
 
-        public void Suspect(SuspicionEffect effect, string reason) => Post(check => check.Suspect(effect, reason));
+        public void OnTrafficError(TrafficErrorAction effect, string reason) => Post(check => check.OnTrafficError(effect, reason));
 
         public void Dispose() => Post(check => check.Dispose());
 

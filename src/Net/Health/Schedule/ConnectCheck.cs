@@ -7,8 +7,8 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Health.Schedule;
 
 /// <summary>
-/// A tcp check on the scheduler's own epoll: connects, and resets as soon as the server has answered, as <see cref="TcpProbe"/> does, without a task
-/// or an allocation per probe of an address. Ten thousand of them a second cost a fraction of a processor.
+/// A TCP check on the scheduler's epoll. Like <see cref="TcpProbe"/> it connects and resets as soon as the server responds, but a probe of
+/// a literal address needs no task or allocation. Ten thousand probes a second use a fraction of one CPU.
 /// </summary>
 internal sealed class ConnectCheck : ScheduledCheck
 {
@@ -16,41 +16,41 @@ internal sealed class ConnectCheck : ScheduledCheck
     private readonly string _timedOut;
     private readonly bool _isName;
     private SocketName _server;
-    private bool _leavesNoMark;
+    private bool _isSocketReusable;
     private ConnectSocket? _socket;
     private int _lookups;
 
-    public ConnectCheck(CheckScheduler scheduler, CheckSettings check, ProbeTarget target, CheckStart start, Action<CheckReport> told)
-        : base(scheduler, check, start, told)
+    public ConnectCheck(CheckScheduler scheduler, CheckSettings check, ProbeTarget target, CheckStart start, Action<CheckReport> onReport)
+        : base(scheduler, check, start, onReport)
     {
         _target = target;
-        _timedOut = $"no connection within {Limit.TotalMilliseconds:0} ms";
+        _timedOut = $"no connection within {ProbeTimeout.TotalMilliseconds:0} ms";
         _isName = !IPAddress.TryParse(target.Host, out var address);
         if (address is not null)
-            Aim(address);
+            SetAddress(address);
     }
 
-    /// <summary>The connection stands or has failed.</summary>
+    /// <summary>Handles the success or failure of the connection attempt.</summary>
     public void OnEvent(EpollEvents events)
     {
         if (_socket is null)
             return;
-        // A connection that just stands needs not be asked.
-        Ends((events & (EpollEvents.Error | EpollEvents.HangUp)) == 0 ? 0 : Sockets.TakeError(_socket.Fd));
+        // A successful connection needs no error query.
+        Complete((events & (EpollEvents.Error | EpollEvents.HangUp)) == 0 ? 0 : Sockets.TakeError(_socket.Fd));
     }
 
-    /// <summary>The server has not answered at once.</summary>
-    public void Waits() => WaitForDeadline();
+    /// <summary>Called if the server has not responded immediately.</summary>
+    public void OnPending() => WaitForDeadline();
 
-    /// <summary>The probe has ended.</summary>
-    /// <param name="error">As errno; 0: none.</param>
-    public void Ends(int error)
+    /// <summary>Completes the probe.</summary>
+    /// <param name="error">An errno, or 0 for success.</param>
+    public void Complete(int error)
     {
-        GiveUp();
-        Conclude(error);
+        AbortProbe();
+        ReportResult(error);
     }
 
-    protected override void Probe()
+    protected override void StartProbe()
     {
         if (!_isName)
         {
@@ -62,17 +62,17 @@ internal sealed class ConnectCheck : ScheduledCheck
         _ = LookUpAsync(++_lookups);
     }
 
-    protected override void TimeOut()
+    protected override void OnTimeout()
     {
-        var detail = _socket is null ? _target.NoAnswerYet : _timedOut;
-        GiveUp();
+        var detail = _socket is null ? _target.LookupTimeoutMessage : _timedOut;
+        AbortProbe();
         End(ProbeCode.L4TOUT, detail);
     }
 
-    protected override void GiveUp()
+    protected override void AbortProbe()
     {
         if (_socket is not null)
-            Scheduler.Sockets.Release(_socket, _leavesNoMark);
+            Scheduler.Sockets.Release(_socket, _isSocketReusable);
         _socket = null;
     }
 
@@ -82,11 +82,11 @@ internal sealed class ConnectCheck : ScheduledCheck
         Scheduler.Post(() =>
         {
             if (IsRunning && lookup == _lookups)
-                Found(found);
+                OnResolved(found);
         });
     }
 
-    private void Found(HostAddress host)
+    private void OnResolved(HostAddress host)
     {
         if (host.Address is null)
         {
@@ -94,25 +94,26 @@ internal sealed class ConnectCheck : ScheduledCheck
             return;
         }
 
-        Aim(host.Address);
+        SetAddress(host.Address);
         Connect();
     }
 
-    private void Aim(IPAddress address)
+    private void SetAddress(IPAddress address)
     {
         _server = new SocketName(new IPEndPoint(address, _target.Port));
-        // The kernel ties an IPv6 socket to the interface of a link-local server, or to IPv4, for good: tcp_v6_connect, net/ipv6/tcp_ipv6.c.
-        _leavesNoMark = !address.IsIPv6LinkLocal && !address.IsIPv4MappedToIPv6;
+        // The kernel permanently ties an IPv6 socket to the interface of a link-local server, or to IPv4 (tcp_v6_connect in
+        // net/ipv6/tcp_ipv6.c).
+        _isSocketReusable = !address.IsIPv6LinkLocal && !address.IsIPv4MappedToIPv6;
     }
 
     private void Connect()
     {
-        _socket = Scheduler.Sockets.Begin(this, _server, out var error);
+        _socket = Scheduler.Sockets.BeginConnect(this, _server, out var error);
         if (_socket is null)
-            Conclude(error);
+            ReportResult(error);
     }
 
-    private void Conclude(int error)
+    private void ReportResult(int error)
     {
         if (error == 0)
             End(ProbeCode.L4OK, "");

@@ -1,18 +1,18 @@
 namespace HaActors.Net.Health.Schedule;
 
-/// <summary>One of <see cref="ConnectSockets"/>.</summary>
+/// <summary>A pooled socket of <see cref="ConnectSocketPool"/>.</summary>
 internal sealed class ConnectSocket(int fd, ushort family, int index)
 {
     public int Fd => fd;
 
     public ushort Family => family;
 
-    /// <summary>What the epoll tells it by.</summary>
+    /// <summary>The epoll token.</summary>
     public int Index => index;
 
-    /// <summary>Whose probe it makes; null: it is idle.</summary>
-    public ConnectCheck? User { get; set; }
+    /// <summary>The check that uses the socket; null if it is idle.</summary>
+    public ConnectCheck? Owner { get; set; }
 
-    /// <summary>Whether the epoll knows it; once it does, it does so until the socket is closed.</summary>
+    /// <summary>Whether the socket is registered with epoll. It stays registered until it is closed.</summary>
     public bool IsWatched { get; set; }
 }

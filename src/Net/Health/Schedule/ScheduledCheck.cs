@@ -6,24 +6,23 @@ using HaActors.Net.Proxy;
 namespace HaActors.Net.Health.Schedule;
 
 /// <summary>
-/// One check on the scheduler's thread: when it is due, whether a probe is under way, and what it has counted. Its kinds differ in how a probe
-/// begins and is given up.
+/// One check on the scheduler's thread: its due time, its running probe and its counters. Subclasses start and abort the probes.
 /// </summary>
 /// <remarks>
-/// A probe begins when it is due or when the former one has ended, whichever is later; what fell due meanwhile is skipped, never queued. Due times
-/// follow from due times, so that lateness does not add up.
+/// A probe starts when it is due or when the previous one has ended, whichever is later. Missed probes are skipped, not queued. Each due
+/// time is computed from the previous one, so delays do not accumulate.
 /// </remarks>
 internal abstract class ScheduledCheck(
-    CheckScheduler scheduler, CheckSettings check, CheckStart start, Action<CheckReport> told) : WheelTimer, IScheduledCheck
+    CheckScheduler scheduler, CheckSettings check, CheckStart start, Action<CheckReport> onReport) : WheelTimer, IScheduledCheck
 {
-    // To wake up costs as much as a probe. With more slack too many of a large site's probes would begin at once.
-    private const int SlackParts = 100;
-    private const long MostSlack = 64;
+    // A wake-up costs as much as a probe. With more slack, too many probes of a large site would start together.
+    private const int SlackDivisor = 100;
+    private const long MaxSlack = 64;
 
     private readonly Random _random = new();
     private HealthCounter _counter = start.Counter;
     private ProbeResult _last;
-    private CheckReport _told = new(HealthState.Starting, default);
+    private CheckReport _lastReport = new(HealthState.Starting, default);
     private double _phase = start.Phase;
     private long _due;
     private long _interval;
@@ -32,37 +31,37 @@ internal abstract class ScheduledCheck(
     private int _runs;
     private long _failed;
     private bool _isRunning;
-    private bool _isOver;
+    private bool _isDisposed;
 
     protected CheckScheduler Scheduler => scheduler;
 
-    protected TimeSpan Limit => check.Limit;
+    protected TimeSpan ProbeTimeout => check.EffectiveTimeout;
 
-    /// <summary>When the probe under way is given up, in the wheel's milliseconds.</summary>
+    /// <summary>When the running probe times out, in the wheel's milliseconds.</summary>
     protected long Deadline { get; set; }
 
-    public void Suspect(SuspicionEffect effect, string reason) => scheduler.Post(() => Suspected(effect, reason));
+    public void OnTrafficError(TrafficErrorAction effect, string reason) => scheduler.Post(() => ApplyTrafficError(effect, reason));
 
     public void Dispose() => scheduler.Post(() =>
     {
-        if (_isOver)
+        if (_isDisposed)
             return;
-        _isOver = true;
+        _isDisposed = true;
         scheduler.Wheel.Cancel(this);
-        GiveUp();
+        AbortProbe();
         _isRunning = false;
         scheduler.Remove(this);
     });
 
-    /// <summary>When a probe begins that is due at some time: up to a hundredth of its interval later, and 64 ms at most, together with others.</summary>
-    /// <param name="due">All in milliseconds.</param>
-    internal static long TurnAfter(long due, long interval)
+    /// <summary>Rounds a due time up so that probes start in batches: by at most a hundredth of the interval, and at most 64 ms.</summary>
+    /// <param name="due">All values are in milliseconds.</param>
+    internal static long AlignDueTime(long due, long interval)
     {
-        var step = 1L << BitOperations.Log2((ulong)Math.Clamp(interval / SlackParts, 1, MostSlack));
+        var step = 1L << BitOperations.Log2((ulong)Math.Clamp(interval / SlackDivisor, 1, MaxSlack));
         return (due + step - 1) & -step;
     }
 
-    /// <summary>Sets the first probe.</summary>
+    /// <summary>Schedules the first probe.</summary>
     public void Begin()
     {
         _due = scheduler.Now + (long)(start.Delay + check.StartDelay).TotalMilliseconds;
@@ -76,86 +75,87 @@ internal abstract class ScheduledCheck(
             if (scheduler.Now < Deadline)
                 scheduler.Wheel.Set(this, Deadline);
             else
-                TimeOut();
+                OnTimeout();
         }
         else if (scheduler.Now < _due)
         {
-            WaitForTurn();
+            ScheduleNext();
         }
         else
         {
             _isRunning = true;
             _startedAt = Stopwatch.GetTimestamp();
-            Deadline = scheduler.Now + (long)Limit.TotalMilliseconds;
-            Probe();
+            Deadline = scheduler.Now + (long)ProbeTimeout.TotalMilliseconds;
+            StartProbe();
         }
     }
 
-    /// <summary>Tells what is known of the server now.</summary>
-    public void Speak()
+    /// <summary>Reports the server's current state.</summary>
+    public void Report()
     {
-        if (_isOver)
+        if (_isDisposed)
             return;
-        _told = new CheckReport(_counter.State, _last) { Failed = _failed };
-        told(_told);
+        _lastReport = new CheckReport(_counter.State, _last) { Failed = _failed };
+        onReport(_lastReport);
     }
 
-    /// <summary>Begins a probe, which may end at once.</summary>
-    protected abstract void Probe();
+    /// <summary>Starts a probe, which may complete synchronously.</summary>
+    protected abstract void StartProbe();
 
-    /// <summary>The limit has passed: ends the probe with a failure, or moves <see cref="Deadline"/>.</summary>
-    protected abstract void TimeOut();
+    /// <summary>Handles the deadline: fails the probe or extends <see cref="Deadline"/>.</summary>
+    protected abstract void OnTimeout();
 
-    /// <summary>Frees what a probe still holds, be it under way or counted as late already; nothing, if there is none.</summary>
-    protected abstract void GiveUp();
+    /// <summary>Releases the resources of a running or timed-out probe, if there is one.</summary>
+    protected abstract void AbortProbe();
 
-    /// <summary>Milliseconds that the check may still wait are set anew.</summary>
+    /// <summary>Sets the timer to the current deadline.</summary>
     protected void WaitForDeadline() => scheduler.Wheel.Set(this, Deadline);
 
-    protected bool IsRunning => _isRunning && !_isOver;
+    protected bool IsRunning => _isRunning && !_isDisposed;
 
     protected void End(ProbeCode code, string detail) => End(new ProbeResult(code, detail, Stopwatch.GetElapsedTime(_startedAt)));
 
-    /// <summary>The probe under way has ended.</summary>
+    /// <summary>Records the result of the running probe.</summary>
     protected void End(ProbeResult result)
     {
         _isRunning = false;
         scheduler.Probes++;
-        // As in HAProxy, what this machine lacks is no verdict on the server.
+        // As in HAProxy, a local resource shortage does not count against the server.
         if (result.Code != ProbeCode.SOCKERR)
         {
-            result = _counter.Judge(result);
+            result = _counter.Interpret(result);
             if (!result.Ok && _counter.IsUsable)
                 _failed++;
             _counter = result.Code is ProbeCode.L4TOUT or ProbeCode.L6TOUT or ProbeCode.L7TOUT or ProbeCode.PROCTOUT
-                ? _counter.AfterSilence(check)
+                ? _counter.AfterTimeout(check)
                 : _counter.After(result.Ok, check, result.Code == ProbeCode.L7OKC);
             _runs++;
         }
 
-        _last = check.Status == CheckStatus.Enabled ? result : result with { Detail = Marked(result.Detail) };
-        var interval = Interval();
+        _last = check.Status == CheckStatus.Enabled ? result : result with { Detail = WithForcedStatus(result.Detail) };
+        var interval = NextInterval();
         _due += interval;
-        // Later than a whole interval, as after a machine's pause, it keeps its place in the interval, or all would go on at the same moment.
+        // After a delay of more than one interval, such as a host pause, keep the phase. Otherwise all checks would resume at the same
+        // moment.
         if (scheduler.Now - _due >= interval)
             _due = scheduler.Now - ((scheduler.Now - _due) % interval);
         _interval = interval;
-        if (Rests)
+        if (HasReachedRunLimit)
             scheduler.Wheel.Cancel(this);
         else
-            WaitForTurn();
-        Tell();
+            ScheduleNext();
+        ReportIfDue();
     }
 
-    private void WaitForTurn() => scheduler.Wheel.Set(this, TurnAfter(_due, _interval));
+    private void ScheduleNext() => scheduler.Wheel.Set(this, AlignDueTime(_due, _interval));
 
-    /// <summary>Whether all the probes that it may make are made.</summary>
-    private bool Rests => check.Runs > 0 && _runs >= check.Runs;
+    /// <summary>True once the configured number of probes has run.</summary>
+    private bool HasReachedRunLimit => check.Runs > 0 && _runs >= check.Runs;
 
-    // What the probe found stays to be seen beside a state that does not follow from it.
-    private string Marked(string detail) => $"{(check.Status == CheckStatus.AlwaysFail ? "always-fail" : "always-success")}; {detail}".TrimEnd(' ', ';');
+    // Keeps the probe's own detail visible next to a forced state.
+    private string WithForcedStatus(string detail) => $"{(check.Status == CheckStatus.AlwaysFail ? "always-fail" : "always-success")}; {detail}".TrimEnd(' ', ';');
 
-    private long Interval()
+    private long NextInterval()
     {
         var interval = _counter.Interval(check).TotalMilliseconds;
         var part = check.SpreadPercent == 0 ? 1 : 1 + (check.SpreadPercent * ((2 * Random.Shared.NextDouble()) - 1) / 100);
@@ -165,12 +165,12 @@ internal abstract class ScheduledCheck(
         return Math.Max(1, (long)(interval * part));
     }
 
-    private void Suspected(SuspicionEffect effect, string reason)
+    private void ApplyTrafficError(TrafficErrorAction effect, string reason)
     {
-        if (_isOver || Rests || _counter.State == HealthState.Starting)
+        if (_isDisposed || HasReachedRunLimit || _counter.State == HealthState.Starting)
             return;
         var before = _counter;
-        _counter = _counter.Suspected(effect, check);
+        _counter = _counter.AfterTrafficError(effect, check);
         if (_counter != before)
             _last = _last with { Code = check.Observe == ObserveLayer.Layer7 ? ProbeCode.L7STS : ProbeCode.L4CON, Detail = ProbeText.Shorten(reason) };
         if (!_isRunning)
@@ -179,30 +179,30 @@ internal abstract class ScheduledCheck(
             scheduler.Wheel.Set(this, _due);
         }
 
-        Tell();
+        ReportIfDue();
     }
 
     /// <summary>
-    /// Each check has a place of its own in the interval, as thousands that told at once would hold up the rest of the node: it is the one that is
-    /// nearest to an interval from now.
+    /// Returns the time of this check's own phase that is nearest to one interval from now. Thousands of simultaneous reports would delay
+    /// the rest of the node.
     /// </summary>
     private long NextRefresh()
     {
-        var interval = scheduler.QuietInterval;
-        var place = (long)(start.Phase * interval);
-        var turns = (scheduler.Now - place + (interval / 2)) / interval;
-        return ((turns + 1) * interval) + place;
+        var interval = scheduler.UnchangedReportInterval;
+        var offset = (long)(start.Phase * interval);
+        var turns = (scheduler.Now - offset + (interval / 2)) / interval;
+        return ((turns + 1) * interval) + offset;
     }
 
-    private void Tell()
+    private void ReportIfDue()
     {
-        var changed = _counter.State != _told.State || _last.Code != _told.Last.Code || _last.Detail != _told.Last.Detail;
+        var changed = _counter.State != _lastReport.State || _last.Code != _lastReport.Last.Code || _last.Detail != _lastReport.Last.Detail;
         if (!changed && scheduler.Now < _refreshAt)
             return;
         _refreshAt = NextRefresh();
         if (changed)
-            Speak();
+            Report();
         else
-            scheduler.Quiet.Add(this);
+            scheduler.UnchangedResults.Add(this);
     }
 }

@@ -2,74 +2,76 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Health.Schedule;
 
-/// <summary>A check whose probes run as tasks on the thread pool. A probe that is still under way when its limit has passed has failed; the next
-/// begins when it has ended.</summary>
+/// <summary>
+/// A check whose probes run as tasks on the thread pool. A probe that outlasts its timeout has failed, and the next one starts only after
+/// it has ended.
+/// </summary>
 internal sealed class TaskCheck : ScheduledCheck
 {
-    // A probe ends itself at its limit; this is for one that does not, a program that takes its time to be ended for example.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
+    // Probes enforce their own timeout. This covers one that overruns, such as a program that is slow to terminate.
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromMilliseconds(250);
 
-    private const long NotYet = long.MaxValue;
+    private const long NotStarted = long.MaxValue;
 
     private readonly IProbe _probe;
-    private readonly CancellationTokenSource _ended = new();
-    private long _begun = NotYet;
+    private readonly CancellationTokenSource _abort = new();
+    private long _probeStartedAt = NotStarted;
     private bool _isLate;
     private bool _isBusy;
     private int _attempt;
 
-    public TaskCheck(CheckScheduler scheduler, CheckSettings check, IProbe probe, CheckStart start, Action<CheckReport> told)
-        : base(scheduler, check, start, told) => _probe = probe;
+    public TaskCheck(CheckScheduler scheduler, CheckSettings check, IProbe probe, CheckStart start, Action<CheckReport> onReport)
+        : base(scheduler, check, start, onReport) => _probe = probe;
 
-    protected override void Probe()
+    protected override void StartProbe()
     {
         if (_isBusy)
         {
-            // The former one still holds the server; it has been counted already.
+            // The previous probe is still running, and has already been counted.
             Fail();
             return;
         }
 
         (_isBusy, _isLate) = (true, false);
-        Volatile.Write(ref _begun, NotYet);
+        Volatile.Write(ref _probeStartedAt, NotStarted);
         WaitFrom(Scheduler.Now);
         _ = RunAsync(++_attempt);
     }
 
-    protected override void TimeOut()
+    protected override void OnTimeout()
     {
-        // That the thread pool has no thread says nothing of the server: the limit runs from the moment when the probe has got one.
-        WaitFrom(Math.Min(Volatile.Read(ref _begun), Scheduler.Now));
+        // Thread pool starvation is not the server's fault, so the timeout starts when the probe gets a thread.
+        WaitFrom(Math.Min(Volatile.Read(ref _probeStartedAt), Scheduler.Now));
         if (Deadline <= Scheduler.Now)
             Fail();
     }
 
     private void WaitFrom(long begin)
     {
-        Deadline = begin + (long)(Limit + Patience).TotalMilliseconds;
+        Deadline = begin + (long)(ProbeTimeout + GracePeriod).TotalMilliseconds;
         WaitForDeadline();
     }
 
     private void Fail()
     {
         _isLate = true;
-        End(_probe is ProgramProbe ? ProbeCode.PROCTOUT : ProbeCode.L7TOUT, $"not ended within {Limit.TotalMilliseconds:0} ms");
+        End(_probe is ProgramProbe ? ProbeCode.PROCTOUT : ProbeCode.L7TOUT, $"not ended within {ProbeTimeout.TotalMilliseconds:0} ms");
     }
 
-    protected override void GiveUp() => _ended.Cancel();
+    protected override void AbortProbe() => _abort.Cancel();
 
     private async Task RunAsync(int attempt)
     {
-        // Off the scheduler's thread from its first step: to start a program takes a while, too.
+        // Run even the first step off the scheduler's thread, because starting a program takes time.
         var result = await Task.Run(() =>
         {
-            Volatile.Write(ref _begun, Environment.TickCount64);
-            return _probe.RunAsync(_ended.Token);
+            Volatile.Write(ref _probeStartedAt, Environment.TickCount64);
+            return _probe.RunAsync(_abort.Token);
         }).ConfigureAwait(false);
-        Scheduler.Post(() => Ended(attempt, result));
+        Scheduler.Post(() => OnProbeCompleted(attempt, result));
     }
 
-    private void Ended(int attempt, ProbeResult result)
+    private void OnProbeCompleted(int attempt, ProbeResult result)
     {
         if (attempt != _attempt)
             return;

@@ -3,38 +3,40 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Chooses one of a fixed set of servers for a session. The set is immutable; what changes between two picks is a counter of the loop and the
-/// servers' numbers of sessions, which all loops share. Used by one thread; allocates nothing after construction.
+/// Selects a server for a session from an immutable set. Only a per-loop counter and the servers' session counts, which all loops share,
+/// change between picks. Used by one thread; allocates nothing after construction.
 /// </summary>
 internal abstract class Balancer
 {
-    /// <summary>The server for a session.</summary>
-    /// <param name="hash">Of what the session is told apart by; only the hashing algorithms look at it.</param>
-    /// <param name="failed">A server that this session has just failed on: passed over while there is another. Null: none.</param>
+    /// <summary>Selects the server for a session.</summary>
+    /// <param name="hash">The hash of the session's balancing key. Only the hashing algorithms use it.</param>
+    /// <param name="failed">The server that has just failed for this session, or null. It is skipped if there is another.</param>
     /// <returns>
-    /// Null if there is no server, or none with room. A hashing algorithm names its server even when that is full, because no other
-    /// is as good: the session waits for it.
+    /// Null if no server has a free slot. A hashing algorithm returns its server even when that is full, because no other is equivalent;
+    /// the session then waits for it.
     /// </returns>
     public abstract LoopServer? Pick(ulong hash, LoopServer? failed);
 
-    /// <summary>Whose turn is next, as a number.</summary>
+    /// <summary>The current position in the rotation.</summary>
     public virtual int Next => 0;
 
-    /// <param name="table">Of the same servers; needed for the hashing algorithms only.</param>
-    /// <param name="next">Of the balancer that this one replaces: weights change every second while a server starts slowly, and if each change
-    /// began a new round, the first servers would get most. 0: there was none.</param>
+    /// <param name="table">A table built from the same servers. Required only for the hashing algorithms.</param>
+    /// <param name="next">
+    /// The position of the balancer being replaced, or 0 if there was none. Weights change every second during slow start; restarting the
+    /// rotation each time would favour the first servers.
+    /// </param>
     public static Balancer Create(ServerPool pool, LoopServer[] servers, MaglevTable? table, int next) => pool.Balance switch
     {
         BalanceAlgorithm.RoundRobin => new RoundRobin(servers),
         BalanceAlgorithm.StaticRoundRobin => new StaticRoundRobin(servers, next),
         BalanceAlgorithm.LeastConnections => new LeastConnections(servers, next),
-        BalanceAlgorithm.First => new FirstWithRoom(servers),
+        BalanceAlgorithm.First => new FirstAvailable(servers),
         BalanceAlgorithm.Random => new RandomDraws(servers, pool.Balancing.RandomDraws),
         BalanceAlgorithm.Source or BalanceAlgorithm.Uri or BalanceAlgorithm.Header => new HashBalancer(servers, table!, pool.Balancing.HashBalanceFactor),
         _ => throw new ArgumentOutOfRangeException(nameof(pool), pool.Balance, "no such algorithm"),
     };
 
-    /// <summary>Whether a server may be picked where any will do.</summary>
-    protected static bool CanTake(LoopServer server, LoopServer? failed, int servers) =>
-        server.HasRoom && (!ReferenceEquals(server, failed) || servers == 1);
+    /// <summary>True if a non-hashing algorithm may pick the server.</summary>
+    protected static bool IsEligible(LoopServer server, LoopServer? failed, int servers) =>
+        server.HasFreeSlot && (!ReferenceEquals(server, failed) || servers == 1);
 }

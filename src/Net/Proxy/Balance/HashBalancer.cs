@@ -1,28 +1,28 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// The server that the session's hash stands for, on every node the same. With a balance factor, a server that has more than that share of the
-/// average load is passed over for the one of the next hash (consistent hashing with bounded loads: Mirrokni et al., 2016).
-/// HAProxy <c>source</c>, <c>uri</c>, <c>hdr</c> with <c>hash-type consistent</c> and <c>hash-balance-factor</c>.
+/// Maps the session's hash to a server, identically on every node. With a balance factor, a server above that share of the average load is
+/// skipped and the next hash is tried (consistent hashing with bounded loads: Mirrokni et al., 2016). HAProxy <c>source</c>, <c>uri</c>,
+/// <c>hdr</c> with <c>hash-type consistent</c> and <c>hash-balance-factor</c>.
 /// </summary>
-/// <param name="table">Made from <paramref name="servers"/> in their order.</param>
-/// <param name="balanceFactor">Percent of the average load, 101-65535; 0: no bound.</param>
+/// <param name="table">Built from <paramref name="servers"/>, in the same order.</param>
+/// <param name="balanceFactor">Percent of the average load, 101-65535; 0 means unbounded.</param>
 internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int balanceFactor) : Balancer
 {
     private const int Percent = 100;
 
-    // Hashes that are tried before all servers are looked at in turn; few servers are over the bound at a time.
-    private const int Tries = 16;
+    // Hashes to try before falling back to a linear scan. Few servers exceed the bound at the same time.
+    private const int MaxRehashes = 16;
 
     public override LoopServer? Pick(ulong hash, LoopServer? failed)
     {
         if (servers.Length == 0)
             return null;
         var total = balanceFactor == 0 ? 0 : TotalOpen() + 1;
-        for (var i = 0; i < Tries; i++)
+        for (var i = 0; i < MaxRehashes; i++)
         {
             var server = servers[table[hash]];
-            if (Suits(server, failed, total))
+            if (IsAcceptable(server, failed, total))
                 return server;
             hash = StableHash.Mix(hash + 1);
         }
@@ -31,21 +31,21 @@ internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int 
         for (var i = 0; i < servers.Length; i++)
         {
             var server = servers[(start + i) % servers.Length];
-            if (Suits(server, failed, total))
+            if (IsAcceptable(server, failed, total))
                 return server;
         }
 
         return servers[start];
     }
 
-    private bool Suits(LoopServer server, LoopServer? failed, long total)
+    private bool IsAcceptable(LoopServer server, LoopServer? failed, long total)
     {
         if (ReferenceEquals(server, failed) && servers.Length > 1)
             return false;
         if (balanceFactor == 0)
             return true;
-        var most = ((total * server.Weight * balanceFactor) + ((long)table.Sum * Percent) - 1) / ((long)table.Sum * Percent);
-        return server.Load.Open < most;
+        var maxLoad = ((total * server.Weight * balanceFactor) + ((long)table.TotalWeight * Percent) - 1) / ((long)table.TotalWeight * Percent);
+        return server.Load.Open < maxLoad;
     }
 
     private long TotalOpen()

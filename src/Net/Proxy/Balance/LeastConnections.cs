@@ -1,8 +1,8 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// The server with the fewest open sessions for its weight, counted over all loops of the node; among equals they take turns.
-/// HAProxy <c>leastconn</c>.
+/// Picks the server with the fewest open sessions relative to its weight, counted across all event loops of the node. Ties are broken by
+/// round robin. HAProxy <c>leastconn</c>.
 /// </summary>
 internal sealed class LeastConnections(LoopServer[] servers, int next) : Balancer
 {
@@ -18,7 +18,7 @@ internal sealed class LeastConnections(LoopServer[] servers, int next) : Balance
         for (int step = 0, i = _start; step < servers.Length; step++, i = i + 1 == servers.Length ? 0 : i + 1)
         {
             var server = servers[i];
-            if (!CanTake(server, failed, servers.Length))
+            if (!IsEligible(server, failed, servers.Length))
                 continue;
             var load = server.Load.Open + 1;
             if (best is not null && load * best.Weight >= bestLoad * server.Weight)

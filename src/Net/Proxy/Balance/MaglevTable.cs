@@ -3,15 +3,15 @@ using System.Collections.Immutable;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// A lookup table that shares out a space of hashes among servers by weight, and gives nearly every hash the same server again when one comes or
-/// goes (Eisenbud et al., "Maglev", NSDI 2016, section 3.4). It follows from the names and weights alone: not from the order in which they
-/// stand, nor from addresses, nor from the node. Immutable; all loops share one.
+/// A lookup table that distributes hashes among servers by weight. Nearly every hash keeps its server when one is added or removed
+/// (Eisenbud et al., "Maglev", NSDI 2016, section 3.4). The table depends only on names and weights, not on server order, addresses or the
+/// node. Immutable and shared by all event loops.
 /// </summary>
 internal sealed class MaglevTable
 {
     /// <summary>
-    /// Entries; a prime. The paper wants a hundred times as many as servers, which keeps shares within 1 % of what the weights say: so this is
-    /// good for 650 servers, and still fair with more.
+    /// The number of entries, a prime. The paper recommends 100 entries per server to keep shares within 1% of the weights. This size
+    /// achieves that for 650 servers and is still fair with more.
     /// </summary>
     public const int Size = 65537;
 
@@ -20,20 +20,19 @@ internal sealed class MaglevTable
 
     private readonly ushort[] _entries;
 
-    /// <param name="servers">Names, each once, with weights of 1-256; at most 65535.</param>
-    /// <param name="size">Entries; a prime.</param>
+    /// <param name="servers">At most 65535 unique names, with weights of 1-256.</param>
+    /// <param name="size">The number of entries, a prime.</param>
     public MaglevTable(ImmutableArray<(string Name, int Weight)> servers, int size = Size)
     {
         _entries = new ushort[size];
-        Sum = servers.Sum(server => server.Weight);
+        TotalWeight = servers.Sum(server => server.Weight);
         if (!servers.IsEmpty)
             Fill(servers);
     }
 
-    /// <summary>Of all weights.</summary>
-    public int Sum { get; }
+    public int TotalWeight { get; }
 
-    /// <summary>Place in the list that the table was made from.</summary>
+    /// <summary>The server's index in the list that the table was built from.</summary>
     public int this[ulong hash] => _entries[hash % (ulong)_entries.Length];
 
     private void Fill(ImmutableArray<(string Name, int Weight)> servers)
@@ -55,7 +54,7 @@ internal sealed class MaglevTable
         {
             foreach (var i in order)
             {
-                // The heaviest takes an entry in every round, one of half its weight in every other.
+                // The heaviest server takes an entry in every round; a server with half its weight takes one in every second round.
                 credit[i] += servers[i].Weight;
                 if (credit[i] < heaviest)
                     continue;

@@ -1,9 +1,9 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Smooth weighted round robin, as nginx describes it: each pick raises every server's score by its weight, takes the highest and lowers that by
-/// the sum of the raised weights. With weights 5, 1, 1 the picks are a a b a c a a rather than a a a a a b c. The scores belong to the servers,
-/// so that a change of weights does not begin a new round. HAProxy <c>roundrobin</c>.
+/// Smooth weighted round robin, as in nginx. Each pick raises every server's score by its weight, selects the highest score and lowers it
+/// by the sum of those weights. Weights 5, 1, 1 give a a b a c a a rather than a a a a a b c. The servers hold the scores, so a weight
+/// change does not restart the rotation. HAProxy <c>roundrobin</c>.
 /// </summary>
 internal sealed class RoundRobin(LoopServer[] servers) : Balancer
 {
@@ -13,7 +13,7 @@ internal sealed class RoundRobin(LoopServer[] servers) : Balancer
         var sum = 0;
         foreach (var server in servers)
         {
-            if (!CanTake(server, failed, servers.Length))
+            if (!IsEligible(server, failed, servers.Length))
                 continue;
             server.Score += server.Weight;
             sum += server.Weight;

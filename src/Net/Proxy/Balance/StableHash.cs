@@ -5,8 +5,8 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Hashes that are the same on every node, in every process and version, so that all nodes send a client to the same server: FNV-1a with 64 bits,
-/// then the finalizer of MurmurHash3. Not for hash tables that strangers fill on purpose.
+/// Hashes that are identical across nodes, processes and versions, so all nodes send a client to the same server. Uses 64-bit FNV-1a
+/// followed by the MurmurHash3 finalizer. Not safe for hash tables whose keys an attacker controls.
 /// </summary>
 public static class StableHash
 {
@@ -15,7 +15,7 @@ public static class StableHash
 
     public static ulong Of(ReadOnlySpan<byte> bytes, ulong seed = 0) => Mix(Fnv(bytes, seed));
 
-    /// <summary>FNV-1a alone, for whoever has a finish of its own.</summary>
+    /// <summary>Plain FNV-1a, for callers that apply their own finalizer.</summary>
     public static ulong Fnv(ReadOnlySpan<byte> bytes, ulong seed = 0)
     {
         var hash = OffsetBasis ^ seed;
@@ -24,10 +24,10 @@ public static class StableHash
         return hash;
     }
 
-    /// <summary>Of the address alone, so that all connections of a client have the same.</summary>
+    /// <summary>Hashes the address without the port, so all connections of a client get the same hash.</summary>
     internal static ulong Of(in SocketName client) => Of(client.AddressBytes);
 
-    /// <summary>Of a name, by its UTF-16 code units.</summary>
+    /// <summary>Hashes the UTF-16 code units of a name.</summary>
     public static ulong Of(string text, ulong seed) => Of(MemoryMarshal.AsBytes(text.AsSpan()), seed);
 
     public static ulong Of(IPAddress address) => Of(new SocketName(new IPEndPoint(address, 0)));

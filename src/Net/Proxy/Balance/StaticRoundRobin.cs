@@ -1,18 +1,18 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Round robin through a list that is made once: a pick costs the same with a thousand servers as with two. HAProxy <c>static-rr</c>.
+/// Round robin over a precomputed list, so the cost of a pick does not depend on the number of servers. HAProxy <c>static-rr</c>.
 /// </summary>
 internal sealed class StaticRoundRobin : Balancer
 {
     private readonly LoopServer[] _order;
-    private readonly int _servers;
+    private readonly int _serverCount;
     private int _next;
 
     public StaticRoundRobin(LoopServer[] servers, int next)
     {
-        _servers = servers.Length;
-        _order = Order(servers);
+        _serverCount = servers.Length;
+        _order = BuildRotation(servers);
         _next = _order.Length == 0 ? 0 : next % _order.Length;
     }
 
@@ -24,17 +24,19 @@ internal sealed class StaticRoundRobin : Balancer
         {
             var server = _order[_next];
             _next = _next + 1 == _order.Length ? 0 : _next + 1;
-            if (CanTake(server, failed, _servers))
+            if (IsEligible(server, failed, _serverCount))
                 return server;
         }
 
         return null;
     }
 
-    /// <summary>One round, each server as often as its weight says, spread as evenly as the smooth round robin spreads it.</summary>
-    private static LoopServer[] Order(LoopServer[] servers)
+    /// <summary>
+    /// Builds one rotation in which each server appears in proportion to its weight, spread as evenly as by smooth round robin.
+    /// </summary>
+    private static LoopServer[] BuildRotation(LoopServer[] servers)
     {
-        var divisor = servers.Aggregate(0, (known, server) => Divisor(known, server.Weight));
+        var divisor = servers.Aggregate(0, (known, server) => GreatestCommonDivisor(known, server.Weight));
         var scores = new int[servers.Length];
         var order = new LoopServer[divisor == 0 ? 0 : servers.Sum(server => server.Weight) / divisor];
         for (var pick = 0; pick < order.Length; pick++)
@@ -54,5 +56,5 @@ internal sealed class StaticRoundRobin : Balancer
         return order;
     }
 
-    private static int Divisor(int a, int b) => b == 0 ? a : Divisor(b, a % b);
+    private static int GreatestCommonDivisor(int a, int b) => b == 0 ? a : GreatestCommonDivisor(b, a % b);
 }

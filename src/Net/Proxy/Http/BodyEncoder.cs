@@ -14,12 +14,12 @@ namespace HaActors.Net.Proxy.Http;
 /// </summary>
 internal sealed unsafe class BodyEncoder(EventLoop loop)
 {
-    // Four digits and CRLF before a chunk; CRLF and the last chunk behind it.
+    // Four digits and CRLF precede a chunk. CRLF and the last chunk follow it.
     private const int ChunkHead = 6;
     private const int ChunkTail = 2 + 5;
 
-    /// <summary>What a part of a body may grow by: the frames of both codings, and that of a chunk.</summary>
-    public const int Growth = 128;
+    /// <summary>The most that a part of a body can grow: the framing of either coding plus the chunk framing.</summary>
+    public const int MaxOverhead = 128;
 
     private ContentCoding _coding;
     private int _headLength;
@@ -31,16 +31,18 @@ internal sealed unsafe class BodyEncoder(EventLoop loop)
     private static ReadOnlySpan<byte> GzipHeader => [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 3];
 
     /// <summary>Begins a body.</summary>
-    /// <param name="headLength">Bytes of the answer's head, which are at the beginning of <see cref="LoopMemory.HeadRoom"/> and leave with the first part.</param>
+    /// <param name="headLength">
+    /// The length of the response head, which is at the start of <see cref="LoopMemory.HeadBuffer"/> and is sent with the first part.
+    /// </param>
     public void Begin(ContentCoding coding, int headLength) => (_coding, _headLength, _isFirst, _crc, _size) = (coding, headLength, true, 0, 0);
 
     /// <summary>Encodes a part of the body.</summary>
-    /// <param name="bytes">The part, then what the client gets, which is good until somebody writes a head.</param>
-    /// <param name="isEnd">There is none behind it.</param>
+    /// <param name="bytes">On entry, the part. On return, the encoded bytes, valid until the loop writes another head.</param>
+    /// <param name="isEnd">True for the last part.</param>
     /// <param name="trailers">With <paramref name="isEnd"/>: the trailer fields and the empty line after them.</param>
     public void Encode(ref byte* bytes, ref int count, bool isEnd, ReadOnlySpan<byte> trailers)
     {
-        var room = loop.Memory.HeadRoom;
+        var room = loop.Memory.HeadBuffer;
         var end = _headLength;
         _headLength = 0;
         if (count > 0 || isEnd)
@@ -71,7 +73,7 @@ internal sealed unsafe class BodyEncoder(EventLoop loop)
         count = end;
     }
 
-    /// <summary>The answer is over, whole or not.</summary>
+    /// <summary>Returns the encoder to its pool after a complete or aborted response.</summary>
     public void End() => loop.Messages.Return(this);
 
     private int WriteGzip(byte* bytes, int count, Span<byte> into, bool isEnd)

@@ -18,7 +18,7 @@ internal sealed unsafe class BodyReplay(MemoryBudget budget)
 
     private Chunk* _first;
     private Chunk* _last;
-    private Chunk* _next;       // to be sent again
+    private Chunk* _next;       // the next chunk to replay
     private int _size;
     private int _reserved;
 

@@ -3,25 +3,25 @@ using System.Buffers.Text;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// Follows the chunked coding of one body, RFC 9112 section 7.1, and rewrites it in place in its one canonical form: sizes without leading
-/// zeros, no extensions, CRLF and nothing else as line ends. What passes therefore means the same to every reader; what does not follow
-/// the grammar is refused. Bodies that are canonical already, as nearly all are, stay where they are.
+/// Parses the chunked coding of one body (RFC 9112 section 7.1) and rewrites it in place in canonical form: no leading zeros in sizes, no
+/// extensions, and only CRLF line endings. Every recipient therefore reads the output the same way. Malformed input is rejected. Bodies
+/// that are already canonical, as nearly all are, are not moved.
 /// </summary>
 internal struct ChunkFilter
 {
-    /// <summary>Bytes of trailer fields that pass; more is refused.</summary>
+    /// <summary>The maximum size of the trailer fields. Larger trailers are rejected.</summary>
     public const int MaxTrailerBytes = 2048;
 
-    /// <summary>Bytes free before the input: what an earlier read held back may come out with this one.</summary>
+    /// <summary>The free bytes required before the input, because output held back from an earlier read may be written there.</summary>
     public const int Headroom = MaxTrailerBytes + 64;
 
-    // Digits of a size, leading zeros included; 15 hold 2^60.
+    // The maximum digits of a chunk size, including leading zeros. 15 digits hold 2^60.
     private const int MaxSizeDigits = 15;
 
-    // Extensions cost us work and carry nothing; a body of one-byte chunks with long ones would be an attack.
+    // Extensions cost work and carry no content. One-byte chunks with long extensions would be an attack.
     private const int MaxExtensionBytes = 256;
 
-    private enum Part : byte
+    private enum ParserState : byte
     {
         Size,
         Extension,
@@ -36,15 +36,15 @@ internal struct ChunkFilter
 
     private readonly bool _decodes;
     private readonly TrailerFields? _trailers;
-    private Part _part;
+    private ParserState _state;
     private byte _digits;
     private int _extension;
-    private long _left;
+    private long _remaining;
     private int _outStart;
     private int _outEnd;
 
-    /// <param name="decodes">Whether to pass the content only, for a recipient that does not know the coding (HTTP/1.0).</param>
-    /// <param name="trailers">Where trailer fields are gathered.</param>
+    /// <param name="decodes">True to output only the content, for a recipient that does not support chunked coding (HTTP/1.0).</param>
+    /// <param name="trailers">Collects the trailer fields.</param>
     public ChunkFilter(bool decodes, TrailerFields trailers)
     {
         _decodes = decodes;
@@ -52,49 +52,49 @@ internal struct ChunkFilter
         trailers.Clear();
     }
 
-    /// <summary>The last chunk and the trailers have passed.</summary>
-    public readonly bool IsOver => _part == Part.Over;
+    /// <summary>True once the last chunk and the trailers have been processed.</summary>
+    public readonly bool IsComplete => _state == ParserState.Over;
 
-    /// <summary>The body broke the grammar; it cannot be trusted from there on.</summary>
-    public readonly bool IsBad => _part == Part.Bad;
+    /// <summary>True if the body violated the grammar. The rest of it cannot be trusted.</summary>
+    public readonly bool IsMalformed => _state == ParserState.Bad;
 
-    /// <summary>Bytes of the current chunk that are still to come and pass as they are.</summary>
-    public readonly long DataLeft => _part == Part.Data ? _left : 0;
+    /// <summary>The bytes of the current chunk that are still expected. They are forwarded unchanged.</summary>
+    public readonly long DataRemaining => _state == ParserState.Data ? _remaining : 0;
 
-    /// <summary>Notes bytes of the current chunk that went another way.</summary>
+    /// <summary>Accounts for bytes of the current chunk that bypassed the filter.</summary>
     public void SkipData(long bytes)
     {
-        _left -= bytes;
-        if (_left == 0)
-            _part = Part.DataReturn;
+        _remaining -= bytes;
+        if (_remaining == 0)
+            _state = ParserState.DataReturn;
     }
 
-    /// <summary>Takes the next bytes of the body.</summary>
-    /// <param name="room">Memory with <see cref="Headroom"/> before the bytes.</param>
-    /// <param name="at">Where the bytes begin.</param>
-    /// <param name="count">How many there are.</param>
-    /// <param name="start">Where what passes begins.</param>
-    /// <param name="length">How much passes.</param>
-    /// <returns>Bytes taken; fewer than there are once the body is over or bad.</returns>
-    public int Run(Span<byte> room, int at, int count, out int start, out int length)
+    /// <summary>Processes the next bytes of the body.</summary>
+    /// <param name="buffer">A buffer with <see cref="Headroom"/> free before the input.</param>
+    /// <param name="at">The input offset.</param>
+    /// <param name="count">The input length.</param>
+    /// <param name="start">The output offset.</param>
+    /// <param name="length">The output length.</param>
+    /// <returns>The bytes consumed; less than the input length if the body ends or is malformed.</returns>
+    public int Run(Span<byte> buffer, int at, int count, out int start, out int length)
     {
         _outStart = _outEnd = -1;
         var end = at + count;
         var i = at;
-        while (i < end && _part < Part.Over)
+        while (i < end && _state < ParserState.Over)
         {
-            if (_part == Part.Data)
+            if (_state == ParserState.Data)
             {
-                var data = (int)Math.Min(_left, end - i);
-                Pass(room, i, data);
+                var data = (int)Math.Min(_remaining, end - i);
+                ForwardData(buffer, i, data);
                 i += data;
-                _left -= data;
-                if (_left == 0)
-                    _part = Part.DataReturn;
+                _remaining -= data;
+                if (_remaining == 0)
+                    _state = ParserState.DataReturn;
             }
             else
             {
-                Step(room, room[i], i + 1);
+                Step(buffer, buffer[i], i + 1);
                 i++;
             }
         }
@@ -104,41 +104,41 @@ internal struct ChunkFilter
         return i - at;
     }
 
-    private void Step(Span<byte> room, byte next, int behind)
+    private void Step(Span<byte> buffer, byte next, int position)
     {
-        switch (_part)
+        switch (_state)
         {
-            case Part.Size:
-                Size(next);
+            case ParserState.Size:
+                ParseSize(next);
                 break;
-            case Part.Extension:
+            case ParserState.Extension:
                 if (next == '\r')
-                    _part = Part.SizeLineFeed;
+                    _state = ParserState.SizeLineFeed;
                 else if ((next < ' ' && next != '\t') || next == 0x7F || ++_extension > MaxExtensionBytes)
-                    _part = Part.Bad;
+                    _state = ParserState.Bad;
                 break;
-            case Part.SizeLineFeed:
+            case ParserState.SizeLineFeed:
                 if (next == '\n')
-                    EndSize(room, behind);
+                    EndSize(buffer, position);
                 else
-                    _part = Part.Bad;
+                    _state = ParserState.Bad;
                 break;
-            case Part.DataReturn:
-                _part = next == '\r' ? Part.DataLineFeed : Part.Bad;
+            case ParserState.DataReturn:
+                _state = next == '\r' ? ParserState.DataLineFeed : ParserState.Bad;
                 break;
-            case Part.DataLineFeed:
-                _part = next == '\n' ? Part.Size : Part.Bad;
+            case ParserState.DataLineFeed:
+                _state = next == '\n' ? ParserState.Size : ParserState.Bad;
                 _digits = 0;
                 if (next == '\n' && !_decodes)
-                    Emit(room, "\r\n"u8, behind);
+                    Emit(buffer, "\r\n"u8, position);
                 break;
-            case Part.Trailer:
-                Trailer(room, next, behind);
+            case ParserState.Trailer:
+                ParseTrailer(buffer, next, position);
                 break;
         }
     }
 
-    private void Size(byte next)
+    private void ParseSize(byte next)
     {
         var digit = next switch
         {
@@ -149,35 +149,35 @@ internal struct ChunkFilter
         };
         if (digit >= 0)
         {
-            _left = _digits == 0 ? digit : (_left << 4) | (uint)digit;
+            _remaining = _digits == 0 ? digit : (_remaining << 4) | (uint)digit;
             if (++_digits > MaxSizeDigits)
-                _part = Part.Bad;
+                _state = ParserState.Bad;
             return;
         }
 
         _extension = 0;
         if (_digits == 0)
-            _part = Part.Bad;
+            _state = ParserState.Bad;
         else if (next == '\r')
-            _part = Part.SizeLineFeed;
+            _state = ParserState.SizeLineFeed;
         else
-            _part = next is (byte)';' or (byte)' ' or (byte)'\t' ? Part.Extension : Part.Bad;
+            _state = next is (byte)';' or (byte)' ' or (byte)'\t' ? ParserState.Extension : ParserState.Bad;
     }
 
-    private void EndSize(Span<byte> room, int behind)
+    private void EndSize(Span<byte> buffer, int position)
     {
         if (!_decodes)
         {
             Span<byte> line = stackalloc byte[MaxSizeDigits + 2];
-            Utf8Formatter.TryFormat(_left, line, out var digits, new System.Buffers.StandardFormat('x'));
+            Utf8Formatter.TryFormat(_remaining, line, out var digits, new System.Buffers.StandardFormat('x'));
             "\r\n"u8.CopyTo(line[digits..]);
-            Emit(room, line[..(digits + 2)], behind);
+            Emit(buffer, line[..(digits + 2)], position);
         }
 
-        _part = _left == 0 ? Part.Trailer : Part.Data;
+        _state = _remaining == 0 ? ParserState.Trailer : ParserState.Data;
     }
 
-    private void Trailer(Span<byte> room, byte next, int behind)
+    private void ParseTrailer(Span<byte> buffer, byte next, int position)
     {
         switch (_trailers!.Add(next))
         {
@@ -185,44 +185,47 @@ internal struct ChunkFilter
                 break;
             case HeadError.None:
                 if (!_decodes)
-                    Emit(room, _trailers.Kept, behind);
-                _part = Part.Over;
+                    Emit(buffer, _trailers.Forwarded, position);
+                _state = ParserState.Over;
                 break;
             default:
-                _part = Part.Bad;
+                _state = ParserState.Bad;
                 break;
         }
     }
 
-    private void Pass(Span<byte> room, int at, int count)
+    private void ForwardData(Span<byte> buffer, int at, int count)
     {
         if (_outEnd < 0)
             _outStart = _outEnd = at;
         else if (_outEnd != at)
-            room.Slice(at, count).CopyTo(room[_outEnd..]);
+            buffer.Slice(at, count).CopyTo(buffer[_outEnd..]);
         _outEnd += count;
     }
 
-    /// <summary>Writes what stands for the bytes before a place. It is never longer than them, unless they came with an earlier read.</summary>
-    private void Emit(Span<byte> room, ReadOnlySpan<byte> text, int behind)
+    /// <summary>
+    /// Writes the replacement for the input before a position. It is never longer than that input, unless the input came from an earlier
+    /// read.
+    /// </summary>
+    private void Emit(Span<byte> buffer, ReadOnlySpan<byte> text, int position)
     {
         if (_outEnd < 0)
-            _outStart = _outEnd = behind - text.Length;
-        text.CopyTo(room[_outEnd..]);
+            _outStart = _outEnd = position - text.Length;
+        text.CopyTo(buffer[_outEnd..]);
         _outEnd += text.Length;
     }
 }
 
-/// <summary>A <see cref="ChunkFilter"/> for one body after another, with a place for their trailers.</summary>
+/// <summary>A reusable <see cref="ChunkFilter"/> with storage for trailers.</summary>
 internal sealed class ChunkedBody
 {
     private readonly TrailerFields _trailers = new();
 
     public ChunkFilter Filter;
 
-    /// <summary>The trailer fields with the empty line after them, once the body is over.</summary>
-    public ReadOnlySpan<byte> Trailers => _trailers.Kept;
+    /// <summary>The trailer fields and the empty line after them, once the body is complete.</summary>
+    public ReadOnlySpan<byte> Trailers => _trailers.Forwarded;
 
-    /// <param name="decodes">As <see cref="ChunkFilter"/>.</param>
+    /// <param name="decodes">See <see cref="ChunkFilter"/>.</param>
     public void Begin(bool decodes) => Filter = new ChunkFilter(decodes, _trailers);
 }

@@ -6,7 +6,10 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>Which answers are compressed, and how (HAProxy <c>compression algo</c>, <c>compression type</c>; the rules are those of flt_http_comp.c).</summary>
+/// <summary>
+/// Decides which responses are compressed and with which coding (HAProxy <c>compression algo</c> and <c>compression type</c>; the rules
+/// follow flt_http_comp.c).
+/// </summary>
 internal sealed class Compression
 {
     private readonly ImmutableArray<ContentCoding> _codings;
@@ -15,7 +18,7 @@ internal sealed class Compression
     private Compression(ImmutableArray<ContentCoding> codings, ImmutableArray<string> types) =>
         (_codings, _types) = (codings, [.. types.Select(Encoding.ASCII.GetBytes)]);
 
-    /// <summary>Null: nothing is compressed, which costs nothing.</summary>
+    /// <summary>Returns null if compression is off, so that it costs nothing.</summary>
     public static Compression? Of(CompressionSettings settings)
     {
         var codings = settings.Codings.RemoveAll(coding => coding == ContentCoding.Gzip && !Zlib.IsInstalled);
@@ -24,8 +27,8 @@ internal sealed class Compression
 
     public static ReadOnlySpan<byte> NameOf(ContentCoding coding) => coding == ContentCoding.Brotli ? "br"u8 : "gzip"u8;
 
-    /// <summary>The coding that a client likes best, of several the first of the configuration (RFC 9110 section 12.5.3).</summary>
-    public ContentCoding Wanted(RequestHead head, ReadOnlySpan<byte> bytes)
+    /// <summary>Selects the client's preferred coding. Configuration order breaks ties (RFC 9110 section 12.5.3).</summary>
+    public ContentCoding Negotiate(RequestHead head, ReadOnlySpan<byte> bytes)
     {
         var (best, wanted) = (0, ContentCoding.None);
         foreach (var coding in _codings)
@@ -46,9 +49,9 @@ internal sealed class Compression
 
     /// <summary>Whether a response may be compressed, judged by its head as the response rules have left it.</summary>
     /// <param name="added">The header lines that rules have added.</param>
-    public bool Takes(ResponseHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> added)
+    public bool CanCompress(ResponseHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> added)
     {
-        if (head.Status is < 200 or > 203 || head.IsHttp10 || head.IsCoded || head.Body is not (BodyKind.Length or BodyKind.Chunked))
+        if (head.Status is < 200 or > 203 || head.IsHttp10 || head.HasOtherTransferCoding || head.Body is not (BodyKind.Length or BodyKind.Chunked))
             return false;
         var (hasType, tags) = (false, 0);
         foreach (ref readonly var field in head.Fields)
@@ -56,7 +59,7 @@ internal sealed class Compression
             if (field.Removed)
                 continue;
             var value = head.Value(bytes, field);
-            // It becomes a weak one, which only a tag in quotes can.
+            // The ETag must become a weak one, which is possible only for a quoted tag.
             if (MessageHead.IsNamed(bytes, field, "etag"u8) && (++tags > 1 || !(value is [(byte)'"', .., (byte)'"'] || IsWeak(value))))
                 return false;
             if (!Allows(bytes.Slice(field.Start, field.NameLength), value, ref hasType))
@@ -77,8 +80,8 @@ internal sealed class Compression
         return hasType || _types.Length == 0;
     }
 
-    /// <summary>Writes what the client has to know, and drops what holds no longer.</summary>
-    public static void Write(scoped ref HeadWriter writer, ContentCoding coding, ResponseHead head, ReadOnlySpan<byte> bytes)
+    /// <summary>Writes the headers of a compressed response and drops those that no longer apply.</summary>
+    public static void WriteHeaders(scoped ref HeadWriter writer, ContentCoding coding, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         head.Drop(FieldName.ContentLength);
         head.Drop(FieldName.TransferEncoding);
@@ -107,25 +110,25 @@ internal sealed class Compression
             return !Ascii.EqualsIgnoreCase(name, "content-encoding"u8);
         hasType = true;
         // gRPC compresses per message. Its clients send Accept-Encoding, but do not decode a Content-Encoding.
-        return !Begins(value, "multipart"u8) && !Begins(value, "application/grpc"u8) && IsOfTypes(value);
+        return !StartsWithIgnoreCase(value, "multipart"u8) && !StartsWithIgnoreCase(value, "application/grpc"u8) && MatchesContentType(value);
     }
 
-    private bool IsOfTypes(ReadOnlySpan<byte> value)
+    private bool MatchesContentType(ReadOnlySpan<byte> value)
     {
         foreach (var type in _types)
         {
-            if (Begins(value, type))
+            if (StartsWithIgnoreCase(value, type))
                 return true;
         }
 
         return _types.Length == 0;
     }
 
-    /// <summary>In thousandths; -1: the list does not mention it.</summary>
+    /// <summary>Returns the quality value in thousandths, or -1 if the list does not mention the coding.</summary>
     private static int QualityOf(ReadOnlySpan<byte> coding, ReadOnlySpan<byte> list)
     {
         var any = -1;
-        while (HeadSyntax.NextElement(ref list, out var element))
+        while (HeadSyntax.TryReadElement(ref list, out var element))
         {
             var semicolon = element.IndexOf((byte)';');
             var name = HeadSyntax.Trim(semicolon < 0 ? element : element[..semicolon]);
@@ -133,7 +136,7 @@ internal sealed class Compression
             if (!isNamed && !name.SequenceEqual("*"u8))
                 continue;
             var weight = semicolon < 0 ? default : HeadSyntax.Trim(element[(semicolon + 1)..]);
-            var quality = !Begins(weight, "q="u8) ? 1000
+            var quality = !StartsWithIgnoreCase(weight, "q="u8) ? 1000
                 : float.TryParse(weight[2..], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) ? (int)(number * 1000) : 0;
             if (isNamed)
                 return quality;
@@ -143,11 +146,11 @@ internal sealed class Compression
         return any;
     }
 
-    private static bool Begins(ReadOnlySpan<byte> text, ReadOnlySpan<byte> start) => text.Length >= start.Length && Ascii.EqualsIgnoreCase(text[..start.Length], start);
+    private static bool StartsWithIgnoreCase(ReadOnlySpan<byte> text, ReadOnlySpan<byte> start) => text.Length >= start.Length && Ascii.EqualsIgnoreCase(text[..start.Length], start);
 
     private static bool Contains(ReadOnlySpan<byte> list, ReadOnlySpan<byte> word)
     {
-        while (HeadSyntax.NextElement(ref list, out var element))
+        while (HeadSyntax.TryReadElement(ref list, out var element))
         {
             if (Ascii.EqualsIgnoreCase(element, word))
                 return true;

@@ -3,7 +3,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>Binds clients to servers by a cookie that the proxy adds to answers: HAProxy's <c>cookie NAME insert</c>.</summary>
+/// <summary>Binds clients to servers with a cookie that the proxy adds to responses (HAProxy <c>cookie NAME insert</c>).</summary>
 internal sealed class CookiePersistence(CookieSettings settings)
 {
     private readonly byte[] _name = Encoding.ASCII.GetBytes(settings.Name);
@@ -11,33 +11,33 @@ internal sealed class CookiePersistence(CookieSettings settings)
         "; path=/" + (settings.Domain.Length > 0 ? $"; domain={settings.Domain}" : "") + (settings.HttpOnly ? "; HttpOnly" : "")
         + (settings.Secure ? "; Secure" : "") + (settings.SameSite == CookieSameSite.Unset ? "" : $"; SameSite={settings.SameSite}") + "\r\n" + (settings.NoCache ? "Cache-Control: private\r\n" : ""));
 
-    /// <summary>Takes the cookie out of a request, if the server is not to see it.</summary>
-    /// <param name="writer">Gets the other cookies then.</param>
-    /// <param name="record">Learns what the cookie is worth.</param>
-    /// <returns>The server that it names; null: none.</returns>
-    public LoopServer? TakeFrom(RequestHead head, ReadOnlySpan<byte> bytes, LoopBackend backend, scoped ref HeadWriter writer, ref HttpRecord record)
+    /// <summary>Reads the persistence cookie and removes it from the request if the server must not see it.</summary>
+    /// <param name="writer">Receives the remaining cookies if it is removed.</param>
+    /// <param name="record">Receives the cookie's state for the log.</param>
+    /// <returns>The server that the cookie names, or null.</returns>
+    public LoopServer? ProcessRequest(RequestHead head, ReadOnlySpan<byte> bytes, LoopBackend backend, scoped ref HeadWriter writer, ref HttpRecord record)
     {
         (record.ClientCookie, record.ServerCookie) = (CookieFromClient.None, CookieToClient.None);
         if (!Cookies.TryFind(bytes, head, _name, out var field, out var value))
             return null;
-        var bound = backend.BoundByCookie(value);
+        var bound = backend.FindByCookie(value);
         record.ClientCookie = bound is null ? CookieFromClient.Invalid : CookieFromClient.Valid;
         if (settings.Indirect)
         {
             head.Fields[field].Dropped = true;
-            WriteOthers(ref writer, head.Value(bytes, head.Fields[field]));
+            WriteOtherCookies(ref writer, head.Value(bytes, head.Fields[field]));
         }
 
         return bound;
     }
 
-    /// <summary>Writes a field of cookies without ours; nothing if there are no others.</summary>
-    private void WriteOthers(scoped ref HeadWriter writer, ReadOnlySpan<byte> cookies)
+    /// <summary>Writes a Cookie header without the persistence cookie, or nothing if there are no other cookies.</summary>
+    private void WriteOtherCookies(scoped ref HeadWriter writer, ReadOnlySpan<byte> cookies)
     {
         var first = true;
-        while (Cookies.Next(ref cookies, out var pair))
+        while (Cookies.TryReadNext(ref cookies, out var pair))
         {
-            if (IsOurs(pair))
+            if (IsPersistenceCookie(pair))
                 continue;
             writer.Add(first ? "Cookie: "u8 : "; "u8);
             writer.Add(pair);
@@ -48,24 +48,24 @@ internal sealed class CookiePersistence(CookieSettings settings)
             writer.Add("\r\n"u8);
     }
 
-    /// <summary>Drops what the server itself sets under our name.</summary>
-    public void DropFromAnswer(ReadOnlySpan<byte> bytes, ResponseHead head)
+    /// <summary>Drops any cookie that the server sets with the persistence cookie's name.</summary>
+    public void DropFromResponse(ReadOnlySpan<byte> bytes, ResponseHead head)
     {
         foreach (ref var field in head.Fields)
         {
-            if (field.Name == FieldName.SetCookie && IsOurs(head.Value(bytes, field)))
+            if (field.Name == FieldName.SetCookie && IsPersistenceCookie(head.Value(bytes, field)))
                 field.Dropped = true;
         }
     }
 
-    /// <summary>Has the client come back to a server, unless it does so anyway.</summary>
-    /// <param name="bound">The server that its cookie named; null: none.</param>
-    public void Give(scoped ref HeadWriter writer, LoopServer? bound, LoopServer server, ref HttpRecord record)
+    /// <summary>Sets the cookie that binds the client to the server, unless the client already has it.</summary>
+    /// <param name="bound">The server that the request's cookie named, or null.</param>
+    public void WriteSetCookie(scoped ref HeadWriter writer, LoopServer? bound, LoopServer server, ref HttpRecord record)
     {
         if (ReferenceEquals(bound, server))
             return;
         record.ServerCookie = CookieToClient.Inserted;
-        // The session left the server that it is bound to, because it could not be had.
+        // The session used another server because the bound one was unavailable.
         if (bound is not null)
             record.ClientCookie = CookieFromClient.Down;
         writer.Add("Set-Cookie: "u8);
@@ -75,5 +75,5 @@ internal sealed class CookiePersistence(CookieSettings settings)
         writer.Add(_attributes);
     }
 
-    private bool IsOurs(ReadOnlySpan<byte> pair) => Cookies.IsNamed(pair, _name);
+    private bool IsPersistenceCookie(ReadOnlySpan<byte> pair) => Cookies.IsNamed(pair, _name);
 }

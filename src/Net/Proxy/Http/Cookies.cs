@@ -4,7 +4,7 @@ namespace HaActors.Net.Proxy.Http;
 internal static class Cookies
 {
     /// <summary>Finds a cookie in the fields that are not dropped.</summary>
-    /// <param name="field">Index of the field that has it.</param>
+    /// <param name="field">The index of the field that contains it.</param>
     public static bool TryFind(ReadOnlySpan<byte> bytes, RequestHead head, ReadOnlySpan<byte> name, out int field, out ReadOnlySpan<byte> value)
     {
         value = default;
@@ -13,7 +13,7 @@ internal static class Cookies
             if (head.Fields[field].Name != FieldName.Cookie || head.Fields[field].Dropped)
                 continue;
             var rest = head.Value(bytes, head.Fields[field]);
-            while (Next(ref rest, out var pair))
+            while (TryReadNext(ref rest, out var pair))
             {
                 if (!IsNamed(pair, name))
                     continue;
@@ -25,8 +25,8 @@ internal static class Cookies
         return false;
     }
 
-    /// <summary>Takes the next cookie with its name off a list.</summary>
-    public static bool Next(scoped ref ReadOnlySpan<byte> cookies, out ReadOnlySpan<byte> pair)
+    /// <summary>Removes the next name=value pair from a cookie list.</summary>
+    public static bool TryReadNext(scoped ref ReadOnlySpan<byte> cookies, out ReadOnlySpan<byte> pair)
     {
         pair = default;
         while (!cookies.IsEmpty && pair.IsEmpty)

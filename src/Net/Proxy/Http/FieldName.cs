@@ -27,7 +27,7 @@ internal enum FieldName : byte
 
 internal static class FieldNames
 {
-    /// <summary>Which of them a name is, whatever its case.</summary>
+    /// <summary>Identifies a field name, ignoring case.</summary>
     public static FieldName Of(ReadOnlySpan<byte> name) => name.Length switch
     {
         2 => Is(name, "te"u8, FieldName.Te),

@@ -1,26 +1,26 @@
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>Where one field line stands in the bytes of its head.</summary>
+/// <summary>The offsets of one field line within its message head.</summary>
 internal struct HeadField
 {
-    /// <summary>First byte of the line, which is that of the name.</summary>
+    /// <summary>The offset of the line, which starts with the name.</summary>
     public int Start;
 
     public int NameLength;
 
-    /// <summary>First byte of the value, white space around it left out.</summary>
+    /// <summary>The offset of the value, excluding surrounding white space.</summary>
     public int ValueStart;
 
     public int ValueLength;
 
-    /// <summary>Behind the line's CRLF.</summary>
+    /// <summary>The offset after the line's CRLF.</summary>
     public int End;
 
     public FieldName Name;
 
-    /// <summary>Not to be passed on.</summary>
+    /// <summary>True if the field is not forwarded.</summary>
     public bool Dropped;
 
-    /// <summary>A rule has taken it away, so that it is not there for rules behind that one.</summary>
+    /// <summary>True if a rule deleted the field, which also hides it from later rules.</summary>
     public bool Removed;
 }

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>The characters of HTTP/1 heads. Searching for what may not stand somewhere takes 16 or 32 bytes at a time.</summary>
+/// <summary>The character classes of HTTP/1 heads. Searches for invalid characters examine 16 or 32 bytes at a time.</summary>
 internal static class HeadSyntax
 {
     /// <summary><c>tchar</c>, RFC 9110 section 5.6.2: names of fields and methods.</summary>
@@ -10,13 +10,13 @@ internal static class HeadSyntax
         SearchValues.Create("!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"u8);
 
     /// <summary>
-    /// What a request target may consist of: visible ASCII without <c>#</c>. RFC 3986 forbids a few more, which browsers send and servers
-    /// read alike; a fragment is never sent.
+    /// The characters allowed in a request target: visible ASCII except <c>#</c>, as a fragment is never sent. RFC 3986 forbids a few more,
+    /// but browsers send them and servers interpret them consistently.
     /// </summary>
     public static readonly SearchValues<byte> Target =
         SearchValues.Create([.. Enumerable.Range(0x21, 0x7E - 0x20).Select(c => (byte)c).Where(c => c != (byte)'#')]);
 
-    /// <summary>What a field value may not contain: control characters but the tabulator, RFC 9110 section 5.5.</summary>
+    /// <summary>The characters forbidden in a field value: control characters except tab (RFC 9110 section 5.5).</summary>
     public static readonly SearchValues<byte> Controls =
         SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(c => (byte)c).Where(c => c != (byte)'\t'), 0x7F]);
 
@@ -25,12 +25,12 @@ internal static class HeadSyntax
         SearchValues.Create("-._~%!$&'()*+,;=:[]0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"u8);
 
     /// <summary>Optional white space, RFC 9110 section 5.6.3.</summary>
-    public static bool IsWhite(byte character) => character is (byte)' ' or (byte)'\t';
+    public static bool IsWhiteSpace(byte character) => character is (byte)' ' or (byte)'\t';
 
     public static ReadOnlySpan<byte> Trim(ReadOnlySpan<byte> text) => text.Trim(" \t"u8);
 
     /// <summary>Takes the next element off a comma-separated list, trimmed; elements may be empty (RFC 9110 section 5.6.1).</summary>
-    public static bool NextElement(ref ReadOnlySpan<byte> list, out ReadOnlySpan<byte> element)
+    public static bool TryReadElement(ref ReadOnlySpan<byte> list, out ReadOnlySpan<byte> element)
     {
         element = default;
         if (list.IsEmpty)
@@ -41,13 +41,13 @@ internal static class HeadSyntax
         return true;
     }
 
-    /// <summary>Whether all elements of a list are the same.</summary>
-    /// <param name="length">Of the first.</param>
-    public static bool IsRepeated(ReadOnlySpan<byte> list, out int length)
+    /// <summary>True if all elements of a list are equal.</summary>
+    /// <param name="length">The length of the first element.</param>
+    public static bool AllElementsEqual(ReadOnlySpan<byte> list, out int length)
     {
-        NextElement(ref list, out var first);
+        TryReadElement(ref list, out var first);
         length = first.Length;
-        while (NextElement(ref list, out var element))
+        while (TryReadElement(ref list, out var element))
         {
             if (!element.SequenceEqual(first))
                 return false;
@@ -56,8 +56,8 @@ internal static class HeadSyntax
         return true;
     }
 
-    /// <summary>A number of digits only; false also if it does not fit.</summary>
-    public static bool TryDigits(ReadOnlySpan<byte> text, out long number)
+    /// <summary>Parses a number that consists only of digits. Also returns false if it is too large.</summary>
+    public static bool TryParseDigits(ReadOnlySpan<byte> text, out long number)
     {
         number = 0;
         if (text.IsEmpty || text.Length > 18)

@@ -2,20 +2,20 @@ using System.Buffers.Text;
 
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>Writes the head of a message into memory of the loop. What does not fit is left out and <see cref="Overflowed"/> says so.</summary>
-internal ref struct HeadWriter(Span<byte> room)
+/// <summary>Writes a message head into a loop buffer. Data that does not fit is omitted and sets <see cref="Overflowed"/>.</summary>
+internal ref struct HeadWriter(Span<byte> buffer)
 {
-    private readonly Span<byte> _room = room;
+    private readonly Span<byte> _buffer = buffer;
 
     public int Length { get; private set; }
 
     public bool Overflowed { get; private set; }
 
-    public readonly ReadOnlySpan<byte> Written => _room[..Length];
+    public readonly ReadOnlySpan<byte> Written => _buffer[..Length];
 
     public void Add(scoped ReadOnlySpan<byte> text)
     {
-        if (text.TryCopyTo(_room[Length..]))
+        if (text.TryCopyTo(_buffer[Length..]))
             Length += text.Length;
         else
             Overflowed = true;
@@ -23,7 +23,7 @@ internal ref struct HeadWriter(Span<byte> room)
 
     public void Add(long number)
     {
-        if (Utf8Formatter.TryFormat(number, _room[Length..], out var digits))
+        if (Utf8Formatter.TryFormat(number, _buffer[Length..], out var digits))
             Length += digits;
         else
             Overflowed = true;
@@ -31,8 +31,8 @@ internal ref struct HeadWriter(Span<byte> room)
 
     public void Add(byte character)
     {
-        if (Length < _room.Length)
-            _room[Length++] = character;
+        if (Length < _buffer.Length)
+            _buffer[Length++] = character;
         else
             Overflowed = true;
     }
@@ -45,20 +45,20 @@ internal ref struct HeadWriter(Span<byte> room)
         Add("\r\n"u8);
     }
 
-    /// <summary>What was written from a place on, to be changed in place.</summary>
-    public readonly Span<byte> From(int start) => _room[start..Length];
+    /// <summary>Returns the bytes written from an offset on, for modification in place.</summary>
+    public readonly Span<byte> WrittenFrom(int start) => _buffer[start..Length];
 
-    /// <summary>Keeps only a part of what was written from a place on.</summary>
+    /// <summary>Reduces the bytes written from an offset on to a subrange.</summary>
     public void Keep(int start, int at, int count)
     {
-        _room.Slice(start + at, count).CopyTo(_room[start..]);
+        _buffer.Slice(start + at, count).CopyTo(_buffer[start..]);
         Length = start + count;
     }
 
-    /// <summary>Copies the field lines that are not dropped, neighbours at once.</summary>
+    /// <summary>Copies the field lines that are not dropped. Adjacent lines are copied together.</summary>
     public void AddFields(scoped ReadOnlySpan<byte> bytes, MessageHead head)
     {
-        if (head.IsIrregular)
+        if (head.NeedsReformatting)
         {
             foreach (ref readonly var field in head.Fields)
             {

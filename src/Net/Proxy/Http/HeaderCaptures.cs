@@ -4,7 +4,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>Takes the headers that the log quotes (HAProxy <c>capture request|response header</c>) out of a message.</summary>
+/// <summary>Extracts headers from a message for the access log (HAProxy <c>capture request|response header</c>).</summary>
 internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings)
 {
     private readonly (byte[] Name, int Most)[] _captures =
@@ -12,16 +12,18 @@ internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings)
 
     public bool IsEmpty => _captures.Length == 0;
 
-    /// <summary>Writes the values with <see cref="RequestNote.Separator"/> between them. Of a header that comes more than once the last counts, as for HAProxy.</summary>
-    /// <returns>Bytes written.</returns>
+    /// <summary>
+    /// Writes the values, separated by <see cref="RequestLogText.Separator"/>. As in HAProxy, the last value of a repeated header is used.
+    /// </summary>
+    /// <returns>The bytes written.</returns>
     public int Write(MessageHead head, ReadOnlySpan<byte> bytes, Span<byte> into)
     {
         var at = 0;
         for (var i = 0; i < _captures.Length; i++)
         {
             if (i > 0 && at < into.Length)
-                into[at++] = RequestNote.Separator;
-            var value = Last(head, bytes, _captures[i].Name);
+                into[at++] = RequestLogText.Separator;
+            var value = LastValue(head, bytes, _captures[i].Name);
             var count = Math.Min(Math.Min(value.Length, _captures[i].Most), into.Length - at);
             value[..count].CopyTo(into[at..]);
             at += count;
@@ -30,9 +32,9 @@ internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings)
         return at;
     }
 
-    private static ReadOnlySpan<byte> Last(MessageHead head, ReadOnlySpan<byte> bytes, byte[] name)
+    private static ReadOnlySpan<byte> LastValue(MessageHead head, ReadOnlySpan<byte> bytes, byte[] name)
     {
-        // As rules see it: a request of HTTP/2 has its host there only.
+        // Use the authority, as rules do. An HTTP/2 request has its host only there.
         if (head is RequestHead { IsAbsolute: true } request && name.AsSpan().SequenceEqual("host"u8))
             return request.Authority(bytes);
         ReadOnlySpan<byte> value = default;

@@ -5,177 +5,178 @@ using HaActors.Net.Proxy.Http.Rules;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// A client's request on its way to a server: the head, written as the server gets it, and the body. The object serves one request after
-/// another. Used by the loop's thread.
+/// Forwards a client's request to a server: the rewritten head, then the body. Reused for successive requests. Used only on the loop's
+/// thread.
 /// </summary>
 internal sealed unsafe class HttpRequest(Session session)
 {
-    private byte* _start;       // rented from the head of the request to that of the answer
-    private int _startLength;
+    private byte* _initialData;       // rented from the request head until the response head
+    private int _initialLength;
     private int _variablesLength;
-    private bool _mayTrail;
+    private bool _mayHaveTrailingCrlf;
     private BodyReplay? _replay;    // created for the first body that goes to an HTTP/2 server
 
-    /// <summary>What the client has said and nobody has used: the beginning of a head, or what came behind a request.</summary>
-    public HeldBytes Unread = new(session.Client.Loop);
+    /// <summary>Unprocessed client data: an incomplete head, or the bytes after a request.</summary>
+    public PendingInput Unread = new(session.Client.Loop);
 
-    /// <summary>Carries the body.</summary>
+    /// <summary>Forwards the body.</summary>
     public Pump Body { get; } = new();
 
     public bool IsHead { get; private set; }
 
     public bool IsHttp10 { get; private set; }
 
-    /// <summary>The client offers to speak another protocol.</summary>
+    /// <summary>True if the client requests a protocol upgrade.</summary>
     public bool Upgrades { get; private set; }
 
-    /// <summary>The client keeps its body until the server has said that it wants it.</summary>
+    /// <summary>True while the client waits for 100 Continue before sending the body.</summary>
     public bool AwaitsContinue { get; set; }
 
-    /// <summary>The client may have said more than was read. An end that has been read has nothing behind it.</summary>
+    /// <summary>True if the client may have sent more than was read. No data can follow an end of stream that has been read.</summary>
     public bool MayHaveMore =>
-        session.Client.Readable || (!session.Client.HungUp && (_mayTrail || Unread.Count > 0 || !Body.IsAllRead));
+        session.Client.Readable || (!session.Client.HungUp && (_mayHaveTrailingCrlf || Unread.Count > 0 || !Body.IsAllRead));
 
-    /// <summary>What rules have noted, until the answer's head has been written.</summary>
-    public ReadOnlySpan<byte> Variables => new(_start + _startLength, _variablesLength);
+    /// <summary>The variables set by rules. Valid until the response head has been written.</summary>
+    public ReadOnlySpan<byte> Variables => new(_initialData + _initialLength, _variablesLength);
 
-    /// <summary>The server that the client's cookie names; null: none.</summary>
-    public LoopServer? Bound { get; private set; }
+    /// <summary>The server named by the client's persistence cookie, or null.</summary>
+    public LoopServer? CookieServer { get; private set; }
 
-    /// <summary>How the client wants its answer to be compressed, if answers are.</summary>
+    /// <summary>The content coding negotiated for the response, if compression is enabled.</summary>
     public ContentCoding Coding { get; private set; }
 
-    /// <summary>It is a gRPC call, and its backend speaks HTTP/2.</summary>
+    /// <summary>True for a gRPC call to an HTTP/2 backend.</summary>
     public bool IsGrpc { get; private set; }
 
-    /// <summary>Everything that an HTTP/2 server was sent of it can be sent again.</summary>
+    /// <summary>True if all data sent to an HTTP/2 server can be sent again.</summary>
     public bool CanReplay => Body.Replay is null or { IsComplete: true };
 
     private EventLoop Loop => session.Client.Loop;
 
-    /// <summary>Reads until there is a whole head.</summary>
-    /// <param name="have">Bytes in the loop's input, of which the head is the first part.</param>
-    /// <param name="heard">What the client's connection said last.</param>
-    public HeadError Read(out int have, out Heard heard)
+    /// <summary>Reads until the head is complete.</summary>
+    /// <param name="available">The number of bytes in the loop's input buffer, starting with the head.</param>
+    /// <param name="result">The result of the last receive.</param>
+    public HeadError ReadHead(out int available, out ReceiveResult result)
     {
-        while ((heard = Unread.Listen(session.Client, out have)) == Heard.Bytes)
+        while ((result = Unread.Receive(session.Client, out available)) == ReceiveResult.Bytes)
         {
-            var input = new Span<byte>(Loop.Memory.Input, have);
+            var input = new Span<byte>(Loop.Memory.Input, available);
             var error = Loop.Messages.Request.Parse(input, session.Client.IsStream);
             if (error != HeadError.Incomplete)
                 return error;
-            if (have == Loop.Memory.BufferSize)
+            if (available == Loop.Memory.BufferSize)
                 return input.Contains((byte)'\n') ? HeadError.TooLarge : HeadError.TargetTooLong;
-            Unread.SetAside(0, have, isUnread: false);
+            Unread.Store(0, available, isUnread: false);
         }
 
         return HeadError.Incomplete;
     }
 
-    /// <summary>Takes the head that has been read.</summary>
+    /// <summary>Starts a request from a parsed head.</summary>
     public void Begin(RequestHead head, ReadOnlySpan<byte> bytes)
     {
         (IsHead, IsHttp10, AwaitsContinue) = (head.Method == RequestMethod.Head, head.IsHttp10, false);
         Upgrades = WantsUpgrade(head, bytes);
-        // Some clients send one more CRLF behind a body, and no part of it (RFC 9112 section 2.2).
-        _mayTrail = head.Body != BodyKind.None || head.Method == RequestMethod.Post;
+        // Some clients send an extra CRLF after the body (RFC 9112 section 2.2).
+        _mayHaveTrailingCrlf = head.Body != BodyKind.None || head.Method == RequestMethod.Post;
         Body.Begin(head.Body, head.ContentLength, session.Client, null);
     }
 
-    /// <summary>There is none for now.</summary>
+    /// <summary>Returns to the state between requests.</summary>
     public void Reset()
     {
-        IsHead = IsHttp10 = _mayTrail = false;
+        IsHead = IsHttp10 = _mayHaveTrailingCrlf = false;
         Body.Begin(BodyKind.None, 0, session.Client, null);
     }
 
-    /// <summary>Writes what the server gets first: the head, and what has come of the body.</summary>
-    /// <param name="changes">What rules have made of the head; null: nothing.</param>
-    /// <param name="have">Bytes in the loop's input, of which the head is the first part.</param>
-    /// <param name="record">Learns what the client's cookie is worth.</param>
-    /// <returns>0, or the status that the client gets instead.</returns>
-    public int Write(HttpFrontend http, LoopBackend backend, MessageChanges? changes, int have, ref HttpRecord record)
+    /// <summary>Serializes the initial data for the server: the head and the body bytes received so far.</summary>
+    /// <param name="changes">The changes that rules made to the head, or null.</param>
+    /// <param name="available">The number of bytes in the loop's input buffer, starting with the head.</param>
+    /// <param name="record">Receives the state of the persistence cookie.</param>
+    /// <returns>0 on success, otherwise the error status for the client.</returns>
+    public int Serialize(HttpFrontend http, LoopBackend backend, MessageChanges? changes, int available, ref HttpRecord record)
     {
         var head = Loop.Messages.Request;
         var compression = IsHttp10 || IsHead ? null : backend.Http?.Compression ?? http.Compression;
-        Coding = compression?.Wanted(head, new ReadOnlySpan<byte>(Loop.Memory.Input, have)) ?? ContentCoding.None;
-        IsGrpc = backend.Settings.Http.SpeaksHttp2 && StreamingContent.IsGrpc(head, new ReadOnlySpan<byte>(Loop.Memory.Input, have));
-        var room = new Span<byte>(_start = Loop.Memory.RentBuffer(), Loop.Memory.BufferSize + LoopMemory.BufferMargin);
-        var writer = new HeadWriter(room);
-        WriteHead(ref writer, http.Settings, backend, changes, head, new ReadOnlySpan<byte>(Loop.Memory.Input, have), ref record);
-        Body.Take(LoopMemory.BufferMargin + head.Length, have - head.Length, out var start, out var length);
-        if (writer.Overflowed || writer.Length + length > room.Length)
+        Coding = compression?.Negotiate(head, new ReadOnlySpan<byte>(Loop.Memory.Input, available)) ?? ContentCoding.None;
+        IsGrpc = backend.Settings.Http.UsesHttp2 && StreamingContent.IsGrpc(head, new ReadOnlySpan<byte>(Loop.Memory.Input, available));
+        var buffer = new Span<byte>(_initialData = Loop.Memory.RentBuffer(), Loop.Memory.BufferSize + LoopMemory.BufferMargin);
+        var writer = new HeadWriter(buffer);
+        WriteHead(ref writer, http.Settings, backend, changes, head, new ReadOnlySpan<byte>(Loop.Memory.Input, available), ref record);
+        Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, available - head.Length, out var start, out var length);
+        if (writer.Overflowed || writer.Length + length > buffer.Length)
             return 431;
         if (Body.State == PumpState.Malformed)
             return 400;
-        Loop.Memory.Room.Slice(start, length).CopyTo(room[writer.Length..]);
-        _startLength = writer.Length + length;
+        Loop.Memory.InputWithMargin.Slice(start, length).CopyTo(buffer[writer.Length..]);
+        _initialLength = writer.Length + length;
         var variables = changes is null ? default : changes.Variables.All;
-        if (!variables.TryCopyTo(room[_startLength..]))
+        if (!variables.TryCopyTo(buffer[_initialLength..]))
             return 431;
         _variablesLength = variables.Length;
-        SetAsideExcess();
-        AwaitsContinue = !Body.IsAllRead && have == head.Length && head.TryFind(FieldName.Expect, out _);
+        StoreExcess();
+        AwaitsContinue = !Body.IsAllRead && available == head.Length && head.TryFind(FieldName.Expect, out _);
         return 0;
     }
 
-    /// <summary>Passes on what there is of it.</summary>
-    public PumpState Pass(Exchange exchange)
+    /// <summary>Forwards the available body data.</summary>
+    public PumpState Forward(Exchange exchange)
     {
         var state = Body.Run();
-        var moved = Body.TakeMoved();
-        exchange.Count(moved, 0);
+        var moved = Body.TakeByteCount();
+        exchange.CountBytes(moved, 0);
         AwaitsContinue &= moved == 0;
         if (Body.ExcessLength > 0)
-            SetAsideExcess();
+            StoreExcess();
         if (state == PumpState.Yielded)
-            session.RunAgain();
+            session.ScheduleResume();
         return state;
     }
 
-    /// <summary>Sends the head and what has come of the body with it. <see cref="Pass"/> sends the rest.</summary>
+    /// <summary>Sends the head and the body bytes that arrived with it. <see cref="Forward"/> sends the rest.</summary>
     public void SendTo(ServerConnection server)
     {
         if (!server.IsStream)
             Body.Replay?.StopRecording();
         else if (Body.Replay is null && !Body.IsAllRead)
             (Body.Replay = _replay ??= new BodyReplay(Loop.Streams.Memory.Budget)).Begin();
-        Body.SendTo(server);
-        Body.Deliver(_start, _startLength);
+        Body.SetSink(server);
+        Body.Deliver(_initialData, _initialLength);
     }
 
-    /// <summary>Keeps what came behind the body: the next requests.</summary>
-    public void SetAsideExcess() => Unread.SetAside(Body.ExcessStart - LoopMemory.BufferMargin, Body.ExcessLength, isUnread: true);
+    /// <summary>Stores the bytes after the body, which are pipelined requests.</summary>
+    public void StoreExcess() => Unread.Store(Body.ExcessStart - LoopMemory.BufferMargin, Body.ExcessLength, isUnread: true);
 
-    /// <summary>It will not be sent again.</summary>
-    public void DropStart()
+    /// <summary>Releases the data that was kept for resending the request.</summary>
+    public void ReleaseBuffers()
     {
         _replay?.Clear();
-        ReleaseStart();
+        ReleaseInitialData();
     }
 
-    /// <summary>The response has begun, so the request will not be sent again. The rest of its body still passes.</summary>
+    /// <summary>The response has begun, so the request will not be resent. The rest of its body is still forwarded.</summary>
     public void OnResponse()
     {
         _replay?.StopRecording();
-        ReleaseStart();
+        ReleaseInitialData();
     }
 
-    private void ReleaseStart()
+    private void ReleaseInitialData()
     {
-        if (_start != null)
-            Loop.Memory.Return(_start);
-        _start = null;
+        if (_initialData != null)
+            Loop.Memory.Return(_initialData);
+        _initialData = null;
         _variablesLength = 0;
     }
 
-    // Not of HTTP/1.0 (RFC 9110 section 7.8), not behind a body, and not to HTTP/2, whose requests we would not see.
+    // No upgrade for HTTP/1.0 (RFC 9110 section 7.8), for a request with a body, or to HTTP/2, whose requests would bypass the proxy's
+    // inspection.
     private static bool WantsUpgrade(RequestHead head, ReadOnlySpan<byte> bytes)
     {
-        if (!head.AsksUpgrade || head.IsHttp10 || head.Body != BodyKind.None || !head.TryFind(FieldName.Upgrade, out var field))
+        if (!head.RequestsUpgrade || head.IsHttp10 || head.Body != BodyKind.None || !head.TryFind(FieldName.Upgrade, out var field))
             return false;
         var list = head.Value(bytes, head.Fields[field]);
-        while (HeadSyntax.NextElement(ref list, out var protocol))
+        while (HeadSyntax.TryReadElement(ref list, out var protocol))
         {
             if (protocol.Length >= 2 && (protocol[0] | 0x20) == 'h' && protocol[1] == '2')
                 return false;
@@ -202,7 +203,7 @@ internal sealed unsafe class HttpRequest(Session session)
         var normalized = changes is { HasTarget: true } ? changes.Normalized : head.Normalized;
         writer.Add(normalized.HasDotSegments ? normalized.Path : changes is { HasTarget: true } ? changes.Path : head.Path(bytes));
         writer.Add(changes is { HasTarget: true } ? changes.Query : head.Query(bytes));
-        // A request of HTTP/1.0 without Host has no valid form in HTTP/1.1.
+        // An HTTP/1.0 request without Host has no valid HTTP/1.1 form.
         writer.Add(hasHost ? " HTTP/1.1\r\n"u8 : " HTTP/1.0\r\n"u8);
         if (head.IsAbsolute)
         {
@@ -211,47 +212,47 @@ internal sealed unsafe class HttpRequest(Session session)
                 writer.AddField("Host"u8, head.Authority(bytes));
         }
 
-        Bound = backend.Cookie?.TakeFrom(head, bytes, backend, ref writer, ref record);
+        CookieServer = backend.Cookie?.ProcessRequest(head, bytes, backend, ref writer, ref record);
         if (!Upgrades)
             head.Drop(FieldName.Upgrade);
-        // RFC 9110 section 10.1.1: HTTP/1.0 cannot mean it.
+        // RFC 9110 section 10.1.1: Expect is ignored in HTTP/1.0.
         if (IsHttp10)
             head.Drop(FieldName.Expect);
-        var own = backend.Settings.Http;
-        var saysProtocol = http.ForwardedFor ? http.ForwardedProto : own is { ForwardedFor: true, ForwardedProto: true };
-        if (saysProtocol)
+        var backendHttp = backend.Settings.Http;
+        var addsForwardedProto = http.ForwardedFor ? http.ForwardedProto : backendHttp is { ForwardedFor: true, ForwardedProto: true };
+        if (addsForwardedProto)
             head.Drop(FieldName.XForwardedProto);
         writer.AddFields(bytes, head);
         if (Upgrades)
             writer.Add("Connection: upgrade\r\n"u8);
         else if (backend.Settings.Http.ServerClose || !hasHost)
             writer.Add("Connection: close\r\n"u8);
-        var saysFor = http.ForwardedFor || own.ForwardedFor;
-        var saysForwarded = http.Forwarded || own.Forwarded;
-        if (saysFor || saysForwarded)
-            AddForwarded(ref writer, saysFor, saysProtocol && changes is not { SetsProtocol: true }, saysForwarded);
+        var addsForwardedFor = http.ForwardedFor || backendHttp.ForwardedFor;
+        var addsForwarded = http.Forwarded || backendHttp.Forwarded;
+        if (addsForwardedFor || addsForwarded)
+            AddForwarded(ref writer, addsForwardedFor, addsForwardedProto && changes is not { SetsProtocol: true }, addsForwarded);
         if (changes is not null)
             writer.Add(changes.Headers.All);
         writer.Add("\r\n"u8);
     }
 
-    private void AddForwarded(scoped ref HeadWriter writer, bool saysFor, bool saysProtocol, bool saysForwarded)
+    private void AddForwarded(scoped ref HeadWriter writer, bool addsForwardedFor, bool addsForwardedProto, bool addsForwarded)
     {
         Span<byte> text = stackalloc byte[AddressText.MaxLength];
-        var address = session.Introduction.Source.AddressBytes;
+        var address = session.Endpoints.Source.AddressBytes;
         var length = AddressText.Write(address, text);
         ReadOnlySpan<byte> client = text[..length];
-        if (saysFor)
+        if (addsForwardedFor)
         {
             writer.AddField("X-Forwarded-For"u8, client);
-            if (saysProtocol)
+            if (addsForwardedProto)
                 writer.Add(session.Client.IsSecure ? "X-Forwarded-Proto: https\r\n"u8 : "X-Forwarded-Proto: http\r\n"u8);
         }
 
-        if (!saysForwarded)
+        if (!addsForwarded)
             return;
         writer.Add(session.Client.IsSecure ? "Forwarded: proto=https;for="u8 : "Forwarded: proto=http;for="u8);
-        // RFC 7239 section 6: an IPv6 address stands in brackets and quotes.
+        // RFC 7239 section 6: an IPv6 address is enclosed in brackets and quotes.
         if (address.Length > 4)
             writer.Add("\"["u8);
         writer.Add(client);

@@ -4,31 +4,25 @@ using HaActors.Net.Proxy.Http2;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// A client's connection of mode http: reads a request, has it carried as a <see cref="HttpTransaction"/>, and reads the next. If the client turns out to
-/// speak HTTP/2, its requests are sessions of their own. Owned by one loop and used for one client after another.
+/// A client connection in mode http. It reads requests one at a time and runs each as an <see cref="HttpTransaction"/>. If the client uses
+/// HTTP/2, each request becomes a separate session. Owned by one loop and reused for successive clients.
 /// </summary>
 /// <remarks>
-/// phase       | event             | next
-/// Free        | Start             | Idle
-/// Idle        | head, good or bad | Transaction
-/// Idle        | HTTP/2            | Streams
-/// Idle        | timer, end        | Free
-/// Transaction | over              | Idle; Lingering or Free if the connection does not go on
-/// Transaction | 101               | Tunnel
-/// Tunnel      | both ends         | Free
-/// Streams     | end, timer        | Free; Lingering if the client broke the rules
-/// Lingering   | end, timer        | Free
+/// Transitions: <list type="bullet"> <item>Free, on Start: Idle.</item> <item>Idle: Transaction on a valid or invalid head; Streams on
+/// HTTP/2; Free on timeout or close.</item> <item>Transaction, when complete: Idle, or Lingering or Free without keep-alive. On status 101:
+/// Tunnel.</item> <item>Tunnel, when both sides have closed: Free.</item> <item>Streams, on close or timeout: Free, or Lingering after a
+/// protocol violation.</item> <item>Lingering, on close or timeout: Free.</item> </list>
 /// </remarks>
 internal class HttpSession : Session
 {
-    // Requests of one client in a row before other sessions get their turn.
+    // The consecutive requests of one client to process before yielding to other sessions.
     private const int TurnsBeforeYield = 8;
 
-    // How long we listen to a client that got its answer before it had said everything: closing at once would send RST, which can overtake
-    // the answer (RFC 9112 section 9.6).
+    // How long to keep reading from a client that got its response before it finished sending. Closing immediately would send an RST, which
+    // can overtake the response (RFC 9112 section 9.6).
     private const long LingerMilliseconds = 2000;
 
-    private const long LastChanceMilliseconds = 500;
+    private const long IdleGraceMilliseconds = 500;
 
     private enum Phase : byte
     {
@@ -41,16 +35,16 @@ internal class HttpSession : Session
     }
 
     private readonly HttpTransaction _transaction;
-    private Tunnel? _tunnel;                // made for the first one
-    private ClientStreams? _streams;        // with HTTP/2
+    private Tunnel? _tunnel;                // created on first use
+    private Http2ClientConnection? _streams;        // set for HTTP/2
     private Phase _phase;
     private int _requests;
     private bool _headBegun;
-    private SessionOutcome _outcome;        // of Lingering
-    private long _deadline;                 // of Idle and Lingering
-    private long _armed = long.MaxValue;    // what the timer was last set to
+    private SessionOutcome _outcome;        // reported when lingering ends
+    private long _deadline;                 // applies in Idle and Lingering
+    private long _timerDeadline = long.MaxValue;    // the time that the timer is set to
 
-    /// <param name="index">Place in <see cref="EventLoop.HttpSessions"/>.</param>
+    /// <param name="index">The index in <see cref="EventLoop.HttpSessions"/>.</param>
     public HttpSession(EventLoop loop, int index)
         : this(new Connection(loop, EventLoop.Token(TokenKind.HttpClient, index)))
     {
@@ -64,11 +58,11 @@ internal class HttpSession : Session
 
     public override Exchange Exchange => _transaction.Exchange;
 
-    /// <summary>The frontend as the last request found it.</summary>
+    /// <summary>The frontend's HTTP settings, or those of the last request if it no longer has any.</summary>
     public HttpFrontend Http => Frontend.Http ?? _transaction.Http;
 
-    /// <summary>As <see cref="HttpTransaction.MayStay"/>.</summary>
-    public bool MayStay => _transaction.MayStay;
+    /// <summary>See <see cref="HttpTransaction.AllowsKeepAlive"/>.</summary>
+    public bool AllowsKeepAlive => _transaction.AllowsKeepAlive;
 
     public override SessionPhase? CurrentPhase => _phase switch
     {
@@ -91,17 +85,16 @@ internal class HttpSession : Session
     public void Start(LoopFrontend frontend, int client, in SocketName source)
     {
         Begin(frontend, client, source);
-        frontend.Newcomers.Add(this);
-        Await(frontend.Http!);
-        // Watched before the first read: the request has often not arrived yet.
-        if (!Client.Watch())
+        frontend.Pending.Add(this);
+        AwaitFirstRequest(frontend.Http!);
+        // Register before the first read, because the request has often not arrived yet.
+        if (!Client.TryRegister())
             End(SessionOutcome.NoResources, abort: true);
-        else if (!Introduction.IsOver || IsGreeted())
-            Move();
+        else if (!Endpoints.IsResolved || TryAdmitAndStartTls())
+            Process();
     }
 
-    /// <summary>Waits for the first request.</summary>
-    protected void Await(HttpFrontend http)
+    protected void AwaitFirstRequest(HttpFrontend http)
     {
         _transaction.Http = http;
         _transaction.Reset();
@@ -115,41 +108,41 @@ internal class HttpSession : Session
             End(outcome, abort: true);
     }
 
-    public override void OnClient(EpollEvents events)
+    public override void OnClientEvent(EpollEvents events)
     {
         if (_phase == Phase.Free)
             return;
-        Client.Note(events);
-        // A client that has only finished sending may still wait for its answer; one that broke does not, unless it has it already.
+        Client.OnEvents(events);
+        // A half-closed client may still be waiting for its response. A client whose connection has failed is not.
         if ((events & EpollEvents.Error) != 0 && _phase == Phase.Transaction)
             End(SessionOutcome.ClientReset, abort: true);
         else
-            Move();
+            Process();
     }
 
     /// <summary>
-    /// The frontend is closed: a client between two requests is let go soon. Not at once, because its next request may be on the way; that one
-    /// is answered, and told that the connection ends.
+    /// Closes an idle client soon after its frontend has closed. The short delay allows for a request in flight, which gets a response that
+    /// announces the close.
     /// </summary>
-    public void EndIdle(LoopFrontend frontend)
+    public void CloseWhenIdle(LoopFrontend frontend)
     {
         if (!ReferenceEquals(Frontend, frontend) || _phase is not (Phase.Idle or Phase.Streams) || _headBegun)
             return;
         if (_phase == Phase.Streams)
-            _streams!.Retire();
+            _streams!.BeginShutdown();
         else
-            _deadline = Math.Min(_deadline, Loop.Now + LastChanceMilliseconds);
-        Arm();
+            _deadline = Math.Min(_deadline, Loop.Now + IdleGraceMilliseconds);
+        ArmTimer();
     }
 
     public override void Expire()
     {
-        _armed = long.MaxValue;
+        _timerDeadline = long.MaxValue;
         if (_phase == Phase.Free)
             return;
         if (Loop.Now < Deadline)
         {
-            Arm();
+            ArmTimer();
             return;
         }
 
@@ -160,78 +153,79 @@ internal class HttpSession : Session
                 _transaction.Fail(408, SessionOutcome.RequestTimeout);
                 break;
             case Phase.Transaction:
-                _transaction.Expire();
+                _transaction.OnTimeout();
                 break;
             case Phase.Tunnel:
-                EndWith(_tunnel!.Expire());
+                EndWith(_tunnel!.OnTimeout());
                 break;
             case Phase.Streams:
-                if (_streams!.Expire() is not { } outcome)
+                if (_streams!.OnTimeout() is not { } outcome)
                     break;
                 if (outcome == SessionOutcome.ClientTimeout)
                     End(outcome, abort: true);
                 else
-                    EndStreams(outcome);
+                    EndHttp2(outcome);
                 break;
             default:
                 End(_phase == Phase.Lingering ? _outcome : _requests == 0 ? SessionOutcome.RequestTimeout : _transaction.Outcome, abort: false);
                 break;
         }
 
-        Move();
+        Process();
     }
 
-    public override void Move()
+    public override void Process()
     {
-        var goesOn = true;
-        for (var turn = 0; goesOn; turn++)
+        var progressed = true;
+        for (var turn = 0; progressed; turn++)
         {
             if (turn == TurnsBeforeYield)
             {
-                RunAgain();
+                ScheduleResume();
                 break;
             }
 
-            goesOn = _phase switch
+            progressed = _phase switch
             {
                 Phase.Idle => ReadRequest(),
-                Phase.Transaction => Carry(),
-                Phase.Tunnel => EndWith(_tunnel!.Move()),
-                Phase.Streams => CarryStreams(),
+                Phase.Transaction => ProcessTransaction(),
+                Phase.Tunnel => EndWith(_tunnel!.Process()),
+                Phase.Streams => ProcessHttp2(),
                 Phase.Lingering => Linger(),
                 _ => false,
             };
         }
 
         if (_phase != Phase.Free)
-            Arm();
+            ArmTimer();
     }
 
-    // The timer is only ever moved nearer, and outlives the session; when it fires too early it is set anew. So most requests do not touch the wheel.
-    private void Arm()
+    // The timer is only ever moved earlier and outlives the session. If it fires too early, it is set again. Most requests therefore do not
+    // touch the timer wheel.
+    private void ArmTimer()
     {
         var deadline = Deadline;
-        if (deadline < _armed)
-            Loop.Wheel.Set(this, _armed = deadline);
+        if (deadline < _timerDeadline)
+            Loop.Wheel.Set(this, _timerDeadline = deadline);
     }
 
-    /// <summary>Reads until there is a whole head; true if the session went on to another phase.</summary>
+    /// <summary>Reads until the head is complete. Returns true if the session entered another phase.</summary>
     private bool ReadRequest()
     {
-        if (!Introduction.IsOver && !HasHeader())
+        if (!Endpoints.IsResolved && !TryReadProxyHeader())
             return false;
         var request = _transaction.Request;
-        var error = request.Read(out var have, out var heard);
+        var error = request.ReadHead(out var available, out var result);
         if (!_headBegun)
-            _transaction.Account.Begun = Loop.Now;
+            _transaction.Accounting.StartedAt = Loop.Now;
         if (error != HeadError.Incomplete)
         {
-            if (error != HeadError.None && _requests == 0 && BeginsStreams(have))
+            if (error != HeadError.None && _requests == 0 && TryStartHttp2(available))
                 return true;
-            Frontend.Newcomers.Remove(this);
+            Frontend.Pending.Remove(this);
             (_phase, _headBegun) = (Phase.Transaction, false);
             if (error == HeadError.None)
-                RequestRouting.Route(_transaction, this, have, isFirst: ++_requests == 1 && !Client.IsStream);
+                RequestRouting.Route(_transaction, this, available, isFirst: ++_requests == 1 && !Client.IsStream);
             else
                 _transaction.Fail(error.Status(), SessionOutcome.BadRequest);
             return true;
@@ -241,95 +235,97 @@ internal class HttpSession : Session
         {
             _headBegun = true;
             if (_requests == 0)
-                Client.AckAtOnce();
-            // As HAProxy: the first one has its time from the accept on.
+                Client.QuickAck();
+            // As in HAProxy, the timeout of the first request starts at accept.
             _deadline = (_requests == 0 ? Accepted : Loop.Now) + _transaction.Http.RequestTimeout;
         }
 
-        if (heard != Heard.Nothing)
-            EndOfRequests(isBroken: heard == Heard.Break);
+        if (result != ReceiveResult.Nothing)
+            OnClientClosed(isBroken: result == ReceiveResult.Break);
         return false;
     }
 
-    /// <summary>Takes the client's PROXY header; false: more is needed, or the session is over.</summary>
-    private bool HasHeader()
+    /// <summary>Reads the client's PROXY header. Returns false if more data is needed or the session has ended.</summary>
+    private bool TryReadProxyHeader()
     {
         var fault = SessionOutcome.BadHeader;
-        var state = Client.Readable ? TakeHeader(out fault) : PrefaceState.Incomplete;
+        var state = Client.Readable ? ReadProxyHeader(out fault) : PrefaceState.Incomplete;
         if (state == PrefaceState.Invalid)
             End(fault, abort: true);
-        return state == PrefaceState.Complete && IsGreeted();
+        return state == PrefaceState.Complete && TryAdmitAndStartTls();
     }
 
-    /// <summary>Who connects is known: the frontend's rules decide, and TLS begins; false: the session is over.</summary>
-    private bool IsGreeted()
+    /// <summary>
+    /// Applies the frontend's connection rules once the client address is known, and starts TLS. Returns false if the session has ended.
+    /// </summary>
+    private bool TryAdmitAndStartTls()
     {
-        EndWith(!IsLetIn(default) ? SessionOutcome.BadRequest : Frontend.Tls is { } tls && !Client.AcceptTls(tls) ? SessionOutcome.NoResources : null);
+        EndWith(!TryAdmit(default) ? SessionOutcome.BadRequest : Frontend.Tls is { } tls && !Client.AcceptTls(tls) ? SessionOutcome.NoResources : null);
         return _phase != Phase.Free;
     }
 
-    /// <summary>Whether the client speaks HTTP/2, according to its first line or to ALPN.</summary>
-    private unsafe bool BeginsStreams(int have)
+    /// <summary>Switches to HTTP/2 if the client's first line or ALPN selects it.</summary>
+    private unsafe bool TryStartHttp2(int available)
     {
-        var received = new ReadOnlySpan<byte>(Loop.Memory.Input, have);
+        var received = new ReadOnlySpan<byte>(Loop.Memory.Input, available);
         if (Client.IsStream || !(received.StartsWith("PRI * HTTP/2.0\r\n"u8) || Client.HasNegotiatedHttp2))
             return false;
         _phase = Phase.Streams;
-        _transaction.DropBuffers();
+        _transaction.ReleaseBuffers();
         (_streams = Loop.Streams.RentClient()).Begin(this, received);
         return true;
     }
 
-    /// <summary>Reads frames; the requests in them are sessions of their own.</summary>
-    private bool CarryStreams()
+    /// <summary>Reads frames. Each request in them becomes a separate session.</summary>
+    private bool ProcessHttp2()
     {
         switch (_streams!.Read())
         {
-            case FramesState.Waiting when _streams.IsOver:
-                return EndStreams(SessionOutcome.ClientClosed);
-            case FramesState.Yielded:
-                RunAgain();
+            case FrameReadResult.Waiting when _streams.IsDrained:
+                return EndHttp2(SessionOutcome.ClientClosed);
+            case FrameReadResult.Yielded:
+                ScheduleResume();
                 break;
-            case FramesState.Ended:
+            case FrameReadResult.Ended:
                 End(SessionOutcome.ClientClosed, abort: false);
                 break;
-            case FramesState.Broken:
+            case FrameReadResult.Broken:
                 End(SessionOutcome.ClientReset, abort: true);
                 break;
-            case FramesState.Failed:
-                return EndStreams(SessionOutcome.BadRequest);
+            case FrameReadResult.Failed:
+                return EndHttp2(SessionOutcome.BadRequest);
         }
 
         return false;
     }
 
-    /// <summary>Says that there are no more requests. Closing at once could send RST, which would overtake it.</summary>
-    private bool EndStreams(SessionOutcome outcome)
+    /// <summary>Sends GOAWAY and lingers. Closing immediately could send an RST that overtakes the frame.</summary>
+    private bool EndHttp2(SessionOutcome outcome)
     {
         _streams!.End();
-        return LingerWith(outcome);
+        return StartLingering(outcome);
     }
 
-    private void EndOfRequests(bool isBroken)
+    private void OnClientClosed(bool isBroken)
     {
-        if (isBroken && Client.HasMisspoken)
+        if (isBroken && Client.TlsHandshakeFailed)
         {
-            _transaction.Account.FailHandshake();
-            // Not with RST, which could overtake the alert that says why.
+            _transaction.Accounting.FailHandshake();
+            // Close without RST, which could overtake the TLS alert.
             End(SessionOutcome.HandshakeFailed, abort: false);
             return;
         }
 
-        // Half a head is a bad request for the log, of which HAProxy says 400 although nobody hears it; a connection without one is none.
+        // As in HAProxy, a partial head is logged as a 400, although no response is sent. A connection without any head is not a request.
         if (_headBegun)
-            _transaction.Account.Fail(400, SessionPhase.Request);
+            _transaction.Accounting.Fail(400, SessionPhase.Request);
         End(isBroken || _headBegun ? SessionOutcome.ClientReset : SessionOutcome.ClientClosed, abort: isBroken);
     }
 
-    /// <summary>Moves the request and its answer; true if the session went on to another phase.</summary>
-    private bool Carry()
+    /// <summary>Processes the request and its response. Returns true if the session entered another phase.</summary>
+    private bool ProcessTransaction()
     {
-        switch (_transaction.Move())
+        switch (_transaction.Process())
         {
             case TransactionState.Underway:
                 return false;
@@ -338,40 +334,40 @@ internal class HttpSession : Session
                 return false;
             case TransactionState.Upgraded:
                 _phase = Phase.Tunnel;
-                (_tunnel ??= new Tunnel(Exchange, _transaction.Request.Body, _transaction.Answer.Body)).Begin(answers: true);
+                (_tunnel ??= new Tunnel(Exchange, _transaction.Request.Body, _transaction.Response.Body)).Begin(hasPendingResponse: true);
                 _transaction.Request.Unread.MoveTo(_transaction.Request.Body);
                 return true;
-            case TransactionState.Over when _transaction.ClientGoesOn:
+            case TransactionState.Over when _transaction.ClientKeepAlive:
                 _phase = Phase.Idle;
                 _deadline = Loop.Now + _transaction.Http.KeepAliveTimeout;
                 // The frontend was closed during the response, after its head had promised keep-alive.
                 if (Frontend.IsClosed)
-                    _deadline = Math.Min(_deadline, Loop.Now + LastChanceMilliseconds);
+                    _deadline = Math.Min(_deadline, Loop.Now + IdleGraceMilliseconds);
                 return true;
-            case TransactionState.Over when _transaction.IsClientUnheard:
-                _transaction.DropBuffers();
-                return LingerWith(_transaction.Outcome);
+            case TransactionState.Over when _transaction.MayHaveUnreadInput:
+                _transaction.ReleaseBuffers();
+                return StartLingering(_transaction.Outcome);
             default:
                 End(_transaction.Outcome, abort: false);
                 return false;
         }
     }
 
-    private bool LingerWith(SessionOutcome outcome)
+    private bool StartLingering(SessionOutcome outcome)
     {
-        Client.EndSending();
+        Client.ShutdownSend();
         (_phase, _outcome) = (Phase.Lingering, outcome);
         _deadline = Loop.Now + Math.Min(LingerMilliseconds, Frontend.ClientTimeout);
         return true;
     }
 
-    /// <summary>Listens to a client that has its answer, until it ends.</summary>
+    /// <summary>Discards input from a client that already has its response, until the client closes.</summary>
     private bool Linger()
     {
         if (Client.Discard())
             End(_outcome, abort: false);
         else if (Client.Readable)
-            RunAgain();
+            ScheduleResume();
         return false;
     }
 
@@ -388,11 +384,11 @@ internal class HttpSession : Session
         Client.Close(abort);
         _transaction.End(outcome, CurrentPhase ?? SessionPhase.Data);
         _phase = Phase.Free;
-        Leave(outcome);
+        Release(outcome);
     }
 
-    /// <summary>The session is over, and free for another client.</summary>
-    protected virtual void Leave(SessionOutcome outcome)
+    /// <summary>Makes the ended session available for another client.</summary>
+    protected virtual void Release(SessionOutcome outcome)
     {
         if (_streams is not null)
             Loop.Streams.Return(_streams);

@@ -4,22 +4,22 @@ using HaActors.Net.Proxy.Http.Rules;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// What a frontend and a backend of mode http both have, on one loop: a request passes the rules of the frontend, is given to a backend, and passes its
-/// rules; an answer goes the other way. May be made by any thread, used by the loop's.
+/// The HTTP processing that frontends and backends have in common, on one loop. A request passes the frontend's rules and then the
+/// backend's; a response passes them in reverse order. May be created on any thread, but is used only on the loop's.
 /// </summary>
-/// <param name="seesChanges">As <see cref="RuleSet"/>.</param>
+/// <param name="seesChanges">See <see cref="RuleSet"/>.</param>
 internal class HttpStage(HttpRuleSettings settings, EventLoop loop, bool seesChanges)
 {
     public RuleSet Rules { get; } = new(settings.Rules, loop, seesChanges);
 
     public RuleSet ResponseRules { get; } = new(settings.ResponseRules, loop, seesChanges);
 
-    public ErrorReplies Errors { get; } = new(settings.ErrorFiles);
+    public ErrorResponses Errors { get; } = new(settings.ErrorFiles);
 
-    /// <summary>Null: answers are not compressed.</summary>
+    /// <summary>Null if responses are not compressed.</summary>
     public Compression? Compression { get; } = Compression.Of(settings.Compression);
 
-    /// <summary>Of a backend; null if it has none of all that, which then costs nothing.</summary>
+    /// <summary>Creates the stage of a backend. Returns null if nothing is configured, so that it costs nothing.</summary>
     public static HttpStage? Of(HttpPoolSettings settings, EventLoop loop) =>
         settings.Rules.IsEmpty && settings.ResponseRules.IsEmpty && settings.ErrorFiles.IsEmpty && settings.Compression.Codings.IsEmpty
             ? null

@@ -3,335 +3,335 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// One request of mode http and its answer, by a server or by the proxy itself: carries both, and says how it ended. The object serves one request
-/// after another. Used by the loop's thread.
+/// One HTTP request and its response, from a server or from the proxy itself. Forwards both and reports the outcome. Reused for successive
+/// requests. Used only on the loop's thread.
 /// </summary>
 internal sealed class HttpTransaction : IExchangeOwner
 {
-    // HAProxy answers 500, which monitors would take for a fault of the service.
-    private const int HeldStatus = 429;
+    // HAProxy responds with 500, which monitors would count as a service failure.
+    private const int TarpitStatus = 429;
 
     private readonly Session _session;
     private readonly ConnectionReuse _reuse = new();
-    private bool _awaitsAnswer;
+    private bool _awaitsResponse;
     private bool _hasFailed;
-    private bool _wasRefused;   // by an HTTP/2 server, once already
-    private long _heldUntil;    // the client waits for its refusal; 0: it does not
+    private bool _wasRefused;   // an HTTP/2 server has already refused the request once
+    private long _tarpitUntil;    // when the tarpit ends; 0 if the request is not tarpitted
 
-    /// <param name="session">Has to call <see cref="Move"/> when it is moved itself.</param>
+    /// <param name="session">Must call <see cref="Process"/> whenever it is processed itself.</param>
     public HttpTransaction(Session session)
     {
         _session = session;
         Exchange = new Exchange(session, this, _reuse);
-        Account = new RequestAccount(Exchange);
+        Accounting = new RequestAccounting(Exchange);
         Request = new HttpRequest(session);
-        Answer = new HttpAnswer(session);
+        Response = new HttpResponse(session);
     }
 
     public Exchange Exchange { get; }
 
-    public RequestAccount Account { get; }
+    public RequestAccounting Accounting { get; }
 
     public HttpRequest Request { get; }
 
-    public HttpAnswer Answer { get; }
+    public HttpResponse Response { get; }
 
     public HttpFrontend Http { get; set; } = null!;
 
-    /// <summary>Once it may be spoken with; null: there is none yet, or the answer is ours.</summary>
+    /// <summary>The server connection once it is ready. Null before that, or if the proxy generates the response.</summary>
     public ServerConnection? Server { get; private set; }
 
     public TransactionState State { get; private set; }
 
-    /// <summary>How the session ends if it ends here.</summary>
+    /// <summary>The session's outcome if it ends with this transaction.</summary>
     public SessionOutcome Outcome { get; private set; }
 
-    /// <summary>With <see cref="TransactionState.Broken"/>: the client gets RST.</summary>
+    /// <summary>In <see cref="TransactionState.Broken"/>: true if the client connection is closed with RST.</summary>
     public bool Aborts { get; private set; }
 
-    /// <summary>The client's connection stays for the next request.</summary>
-    public bool ClientGoesOn { get; set; }
+    /// <summary>True if the client connection stays open for the next request.</summary>
+    public bool ClientKeepAlive { get; set; }
 
-    /// <summary>The frontend is open and still of mode http, and the node is not to be emptied, so that its clients may stay connected.</summary>
-    public bool MayStay => _session.Frontend is { IsClosed: false, Http: not null } && !_session.Client.Loop.IsNodeStopping;
+    /// <summary>True if clients may stay connected: the frontend is open and still in mode http, and the node is not draining.</summary>
+    public bool AllowsKeepAlive => _session.Frontend is { IsClosed: false, Http: not null } && !_session.Client.Loop.IsNodeStopping;
 
-    /// <summary>The client may have said more than was read, and the kernel would send RST if its socket were closed now.</summary>
-    public bool IsClientUnheard => !_session.Client.IsStream && ((_hasFailed && !_session.Client.HungUp) || Request.MayHaveMore);
+    /// <summary>True if the client may have sent more than was read, so closing the socket now would send an RST.</summary>
+    public bool MayHaveUnreadInput => !_session.Client.IsStream && ((_hasFailed && !_session.Client.HungUp) || Request.MayHaveMore);
 
-    public SessionPhase Phase => IsAsking ? Exchange.Phase : _awaitsAnswer ? SessionPhase.Answer : SessionPhase.Data;
+    public SessionPhase Phase => IsAcquiringServer ? Exchange.Phase : _awaitsResponse ? SessionPhase.Answer : SessionPhase.Data;
 
-    /// <summary>When to call <see cref="Expire"/>, by the loop's clock.</summary>
+    /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
     public long Deadline =>
-        _heldUntil > 0 ? _heldUntil
-        : IsAsking ? long.MaxValue
+        _tarpitUntil > 0 ? _tarpitUntil
+        : IsAcquiringServer ? long.MaxValue
         : IsTunnel ? Math.Max(_session.Client.LastActive, Server!.LastActive) + Exchange.TunnelTimeout()
         : Math.Min(ClientDeadline, ServerDeadline);
 
     // A gRPC call counts before its response has begun, because servers send the head only with the first message.
-    private bool IsTunnel => Server is not null && (Request.IsGrpc || Answer.IsStreaming) && !IsAnswered && Exchange.TunnelTimeout() > 0;
+    private bool IsTunnel => Server is not null && (Request.IsGrpc || Response.IsStreaming) && !IsResponseComplete && Exchange.TunnelTimeout() > 0;
 
-    /// <summary>It is not known yet who answers.</summary>
-    private bool IsAsking => Server is null && Exchange.State != ExchangeState.None;
+    /// <summary>True while the exchange is selecting or connecting to a server.</summary>
+    private bool IsAcquiringServer => Server is null && Exchange.State != ExchangeState.None;
 
-    /// <summary>The client has all of the answer.</summary>
-    private bool IsAnswered => !_awaitsAnswer && Answer.Body.IsOver;
+    /// <summary>True once the whole response has been sent to the client.</summary>
+    private bool IsResponseComplete => !_awaitsResponse && Response.Body.IsDone;
 
-    // A side is judged while bytes wait for it, or while it could speak and is not held up by the other side.
+    // A side's timeout runs while data is waiting to be sent to it, or while it is expected to send and the other side is not blocking it.
     private long ClientDeadline =>
-        Answer.Body.IsBlocked
-        || ((!Request.Body.IsAllRead || Request.Body.AwaitsTrailers) && !Request.Body.IsOver && !Request.Body.IsBlocked)
+        Response.Body.IsBlocked
+        || ((!Request.Body.IsAllRead || Request.Body.AwaitsTrailers) && !Request.Body.IsDone && !Request.Body.IsBlocked)
             ? _session.Client.LastActive + _session.Frontend.ClientTimeout
             : long.MaxValue;
 
     private long ServerDeadline =>
-        Server is not null && (Request.Body.IsBlocked || (!IsAnswered && Request.Body.IsAllRead && !Answer.Body.IsBlocked))
+        Server is not null && (Request.Body.IsBlocked || (!IsResponseComplete && Request.Body.IsAllRead && !Response.Body.IsBlocked))
             ? Server.LastActive + Exchange.ServerTimeout()
             : long.MaxValue;
 
-    /// <summary>Begins with the first request of a client.</summary>
+    /// <summary>Prepares for the first request of a new client.</summary>
     public void Reset()
     {
-        (State, Outcome, _hasFailed, _awaitsAnswer, _heldUntil) = (TransactionState.Over, SessionOutcome.ClientClosed, false, false, 0);
+        (State, Outcome, _hasFailed, _awaitsResponse, _tarpitUntil) = (TransactionState.Over, SessionOutcome.ClientClosed, false, false, 0);
         Request.Reset();
-        Answer.Body.Begin(BodyKind.None, 0, _session.Client, null);
+        Response.Body.Begin(BodyKind.None, 0, _session.Client, null);
     }
 
-    void IExchangeOwner.Move() => _session.Move();
+    void IExchangeOwner.Process() => _session.Process();
 
-    /// <summary>Does what can be done now.</summary>
-    public TransactionState Move()
+    /// <summary>Makes as much progress as possible.</summary>
+    public TransactionState Process()
     {
-        if (_heldUntil > 0)
+        if (_tarpitUntil > 0)
         {
             if (_session.Client.HungUp)
-                Break(SessionOutcome.ClientReset);
+                Abort(SessionOutcome.ClientReset);
             return State;
         }
 
-        if (State == TransactionState.Underway && IsAsking && Exchange.Failure is { } failure)
+        if (State == TransactionState.Underway && IsAcquiringServer && Exchange.Failure is { } failure)
             Fail(failure == SessionOutcome.NoResources ? 500 : 503, failure);
-        if (State == TransactionState.Underway && IsAsking && Exchange.IsGivenUp)
-            Break(SessionOutcome.ClientReset);
-        if (State != TransactionState.Underway || IsAsking)
+        if (State == TransactionState.Underway && IsAcquiringServer && Exchange.IsAbandoned)
+            Abort(SessionOutcome.ClientReset);
+        if (State != TransactionState.Underway || IsAcquiringServer)
             return State;
-        if (Server is not null && !Request.Body.IsOver)
-            PassRequest();
-        if (Server is not null && _awaitsAnswer && State == TransactionState.Underway)
-            ReadAnswer();
-        if (State == TransactionState.Underway && !_awaitsAnswer)
-            PassAnswer();
+        if (Server is not null && !Request.Body.IsDone)
+            ForwardRequest();
+        if (Server is not null && _awaitsResponse && State == TransactionState.Underway)
+            ReadResponse();
+        if (State == TransactionState.Underway && !_awaitsResponse)
+            ForwardResponse();
         return State;
     }
 
-    /// <summary>The deadline has come; <see cref="Move"/> says what follows.</summary>
-    public void Expire()
+    /// <summary>Handles the deadline. Call <see cref="Process"/> afterwards for the resulting state.</summary>
+    public void OnTimeout()
     {
-        if (_heldUntil > 0)
+        if (_tarpitUntil > 0)
         {
-            _heldUntil = 0;
-            Fail(HeldStatus, SessionOutcome.BadRequest);
+            _tarpitUntil = 0;
+            Fail(TarpitStatus, SessionOutcome.BadRequest);
             return;
         }
 
         var isClient = ClientDeadline <= ServerDeadline;
         var outcome = isClient ? SessionOutcome.ClientTimeout : SessionOutcome.ServerTimeout;
-        if (!isClient && !IsAnswered)
-            Server!.Server.AnsweredBadly();
-        if (isClient && !Request.Body.IsOver && !Request.Body.IsAllRead && !Answer.Body.IsBlocked)
-            _session.Frontend.Counters.Add(FrontendCounter.HalfBodies, 1);
-        if (IsAnswered)
-            BreakOffRequest(outcome);
-        else if (_awaitsAnswer)
+        if (!isClient && !IsResponseComplete)
+            Server!.Server.RecordBadResponse();
+        if (isClient && !Request.Body.IsDone && !Request.Body.IsAllRead && !Response.Body.IsBlocked)
+            _session.Frontend.Counters.Add(FrontendCounter.BodyTimeouts, 1);
+        if (IsResponseComplete)
+            AbortUpload(outcome);
+        else if (_awaitsResponse)
             Fail(isClient ? 408 : 504, outcome);
         else
-            Break(outcome);
+            Abort(outcome);
     }
 
-    /// <summary>A server is to answer, which the exchange has to be asked for.</summary>
-    public void AwaitAnswer(bool isRepeatable, bool isFirst)
+    /// <summary>Prepares for a response from a server. The caller must then acquire the server through the exchange.</summary>
+    public void AwaitResponse(bool isRepeatable, bool isFirst)
     {
-        (State, _awaitsAnswer, _wasRefused) = (TransactionState.Underway, true, false);
+        (State, _awaitsResponse, _wasRefused) = (TransactionState.Underway, true, false);
         (_reuse.IsRepeatable, _reuse.IsFirst) = (isRepeatable, isFirst);
     }
 
-    /// <summary>Answers in place of a server.</summary>
-    public void Reply(ReadOnlySpan<byte> reply)
+    /// <summary>Sends a response that the proxy generated.</summary>
+    public void SendLocalResponse(ReadOnlySpan<byte> response)
     {
-        (State, _awaitsAnswer) = (TransactionState.Underway, false);
-        Exchange.Count(0, Answer.Reply(Request.IsHead ? reply[..(reply.IndexOf("\r\n\r\n"u8) + 4)] : reply, isLast: !ClientGoesOn));
+        (State, _awaitsResponse) = (TransactionState.Underway, false);
+        Exchange.CountBytes(0, Response.SendLocal(Request.IsHead ? response[..(response.IndexOf("\r\n\r\n"u8) + 4)] : response, isLast: !ClientKeepAlive));
     }
 
-    /// <summary>A limit stops the request.</summary>
-    public void Stop(in LimitVerdict verdict)
+    /// <summary>Rejects or tarpits a request that exceeded a limit.</summary>
+    public void RejectByLimit(in LimitDecision decision)
     {
-        Account.Verdict = verdict;
-        switch (verdict.Then)
+        Accounting.LimitDecision = decision;
+        switch (decision.Then)
         {
             case LimitAction.Tarpit tarpit when !_session.Frontend.IsHalfFull:
-                (State, _awaitsAnswer, _heldUntil) = (TransactionState.Underway, false, _session.Client.Loop.Now + (long)tarpit.Time.TotalMilliseconds);
+                (State, _awaitsResponse, _tarpitUntil) = (TransactionState.Underway, false, _session.Client.Loop.Now + (long)tarpit.Time.TotalMilliseconds);
                 break;
             case LimitAction.Tarpit:
-                Fail(HeldStatus, SessionOutcome.BadRequest, verdict.RetryAfter);
+                Fail(TarpitStatus, SessionOutcome.BadRequest, decision.RetryAfter);
                 break;
             case LimitAction.Deny deny:
-                Fail(deny.Status, SessionOutcome.BadRequest, verdict.RetryAfter);
+                Fail(deny.Status, SessionOutcome.BadRequest, decision.RetryAfter);
                 break;
             default:
-                Break(SessionOutcome.BadRequest);
+                Abort(SessionOutcome.BadRequest);
                 break;
         }
     }
 
-    /// <summary>Answers with an error in place of a server, behind which the client's connection ends.</summary>
-    /// <param name="retryAfter">Seconds after which the client may come again; 0: that is not said.</param>
+    /// <summary>Sends an error response, after which the client connection closes.</summary>
+    /// <param name="retryAfter">The Retry-After value in seconds; 0 omits the header.</param>
     public void Fail(int status, SessionOutcome outcome, int retryAfter = 0)
     {
-        if (Answer.Body.IsBlocked)
+        if (Response.Body.IsBlocked)
         {
-            // A part of an interim answer is under way: nothing can be said behind it.
-            Break(outcome);
+            // An interim response is partly sent, so no other response can follow.
+            Abort(outcome);
             return;
         }
 
-        Account.Fail(status, State == TransactionState.Underway ? Phase : SessionPhase.Request);
-        Exchange.Leave();
-        (Server, Outcome, ClientGoesOn, _hasFailed) = (null, outcome, false, true);
-        DropBuffers();
+        Accounting.Fail(status, State == TransactionState.Underway ? Phase : SessionPhase.Request);
+        Exchange.Release();
+        (Server, Outcome, ClientKeepAlive, _hasFailed) = (null, outcome, false, true);
+        ReleaseBuffers();
         if (Http.ErrorPage(status, Exchange.Backend) is { IsEmpty: false } page)
-            Reply(retryAfter > 0 ? ErrorReplies.WithRetryAfter(page, retryAfter, _session.Client.Loop.Memory.HeadRoom) : page);
+            SendLocalResponse(retryAfter > 0 ? ErrorResponses.WithRetryAfter(page, retryAfter, _session.Client.Loop.Memory.HeadBuffer) : page);
         else
-            Break(outcome, abort: false);
+            Abort(outcome, abort: false);
     }
 
-    /// <summary>The session is over, in whatever state this is.</summary>
+    /// <summary>Cleans up when the session ends, in any state.</summary>
     public void End(SessionOutcome outcome, SessionPhase phase)
     {
-        Exchange.Count(Request.Body.TakeMoved(), Answer.Body.TakeMoved());
-        // As HAProxy: who breaks off within an upload does so in the middle.
+        Exchange.CountBytes(Request.Body.TakeByteCount(), Response.Body.TakeByteCount());
+        // As in HAProxy, an abort during an upload is logged in the data phase.
         if (outcome == SessionOutcome.ClientReset && phase == SessionPhase.Answer && !Request.Body.IsAllRead)
             phase = SessionPhase.Data;
-        Exchange.Leave();
-        (Server, _heldUntil) = (null, 0);
-        _reuse.Drop();
-        Account.End(outcome, phase);
+        Exchange.Release();
+        (Server, _tarpitUntil) = (null, 0);
+        _reuse.ClosePrivate();
+        Accounting.End(outcome, phase);
         Request.Body.Release();
-        Answer.Body.Release();
-        DropBuffers();
+        Response.Body.Release();
+        ReleaseBuffers();
     }
 
-    /// <summary>There is a server: sends it what there is of the request.</summary>
-    public void Opened()
+    /// <summary>Sends the available part of the request once the server is connected.</summary>
+    public void OnConnected()
     {
         Server = Exchange.Connection!;
         _session.Client.LastActive = _session.Client.Loop.Now;
-        Answer.Await();
+        Response.Reset();
         Request.SendTo(Server);
-        // What an old connection has to say before it is asked is no answer.
+        // Data that a reused connection received before the request was sent is not a response.
         if (Request.Body.State == PumpState.SinkBroken && Server.Uses > 0)
-            ServerGone();
+            OnServerClosed();
         else if (Request.Body.State == PumpState.SinkBroken)
-            StopAsking();
+            OnServerWriteFailed();
     }
 
-    private void PassRequest()
+    private void ForwardRequest()
     {
-        var state = Request.Pass(Exchange);
+        var state = Request.Forward(Exchange);
         if (state == PumpState.SinkBroken)
-            StopAsking();
+            OnServerWriteFailed();
         if (state is not (PumpState.SourceBroken or PumpState.Malformed))
             return;
         var outcome = state == PumpState.SourceBroken ? SessionOutcome.ClientReset : SessionOutcome.BadRequest;
-        if (IsAnswered)
-            BreakOffRequest(outcome);
-        else if (state == PumpState.Malformed && _awaitsAnswer)
+        if (IsResponseComplete)
+            AbortUpload(outcome);
+        else if (state == PumpState.Malformed && _awaitsResponse)
             Fail(400, outcome);
         else
-            Break(outcome);
+            Abort(outcome);
     }
 
-    private void ReadAnswer()
+    private void ReadResponse()
     {
-        switch (Answer.Read(this))
+        switch (Response.ReadHead(this))
         {
-            case AnswerState.Begun:
-                _awaitsAnswer = false;
+            case ResponseState.Begun:
+                _awaitsResponse = false;
                 Request.OnResponse();
                 break;
-            case AnswerState.Upgraded:
+            case ResponseState.Upgraded:
                 State = TransactionState.Upgraded;
                 break;
-            case AnswerState.Unwanted:
-                Break(SessionOutcome.ClientReset);
+            case ResponseState.Unwanted:
+                Abort(SessionOutcome.ClientReset);
                 break;
-            case AnswerState.Bad:
+            case ResponseState.Bad:
                 Fail(502, SessionOutcome.BadAnswer);
                 break;
-            case AnswerState.Gone:
-                ServerGone();
+            case ResponseState.Gone:
+                OnServerClosed();
                 break;
         }
     }
 
-    private void PassAnswer()
+    private void ForwardResponse()
     {
-        var state = Answer.Pass(Exchange);
-        // An answer may be over before its request. HAProxy lets the rest of the upload pass as well (http_ana.c).
-        if (state == PumpState.Finished && (Request.Body.IsOver || Request.AwaitsContinue || Server is not { HungUp: false }))
+        var state = Response.Forward(Exchange);
+        // A response may end before its request. HAProxy also forwards the rest of the upload (http_ana.c).
+        if (state == PumpState.Finished && (Request.Body.IsDone || Request.AwaitsContinue || Server is not { HungUp: false }))
             Finish();
         else if (state == PumpState.SinkBroken)
-            Break(SessionOutcome.ClientReset);
+            Abort(SessionOutcome.ClientReset);
         if (state is not (PumpState.SourceBroken or PumpState.Malformed))
             return;
-        Server?.Server.AnsweredBadly();
+        Server?.Server.RecordBadResponse();
         if (state == PumpState.Malformed)
-            Server?.Server.Load.CountInvalidResponse(HttpAnswer.MalformedChunk);
-        Break(state == PumpState.Malformed ? SessionOutcome.BadAnswer : SessionOutcome.ServerReset);
+            Server?.Server.Load.CountInvalidResponse(HttpResponse.MalformedChunk);
+        Abort(state == PumpState.Malformed ? SessionOutcome.BadAnswer : SessionOutcome.ServerReset);
     }
 
-    /// <summary>The connection to the server ended before the answer's head was whole.</summary>
-    private void ServerGone()
+    /// <summary>Handles a server connection that closed before the response head was complete.</summary>
+    private void OnServerClosed()
     {
-        if (Server!.IsDenied)
+        if (Server!.IsWebSocketDenied)
         {
             Fail(502, SessionOutcome.ServerReset);
             return;
         }
 
-        if (Server.WasRefused && !Answer.HasBegun && Request.CanReplay)
+        if (Server.WasRefused && !Response.HasBegun && Request.CanReplay)
         {
             Resend();
             return;
         }
 
         // The client has the whole request and can send it again.
-        if (Server.WasRefused && !Answer.HasBegun && _session.Client.Stream is { } stream)
+        if (Server.WasRefused && !Response.HasBegun && _session.Client.Stream is { } stream)
         {
             stream.ResetAsRefused();
-            Break(SessionOutcome.ServerReset);
+            Abort(SessionOutcome.ServerReset);
             return;
         }
 
-        // A connection that has lain idle may end in the moment of its next use; that is nobody's fault.
-        var wasStale = !Answer.HasBegun && Server!.Uses > 0;
+        // An idle connection may close just as it is reused. That is not a server error.
+        var wasStale = !Response.HasBegun && Server!.Uses > 0;
         if (wasStale && _reuse.IsRepeatable)
         {
             Server = null;
             Request.Body.Rewind();
             Exchange.Reconnect();
-            _session.RunAgain();
+            _session.ScheduleResume();
         }
         else if (wasStale && !_reuse.IsFirst && !_session.Client.IsStream)
         {
-            // To the client it looks the same as if its own connection had been the stale one, so it knows what to do. HAProxy does so for
-            // this reason (http_ana.c, abort_keep_alive); people would be shown a 502.
-            Break(SessionOutcome.ServerReset, abort: false);
+            // Close the client connection: the client sees a stale keep-alive connection and knows how to recover, whereas a 502 would be
+            // shown to the user. HAProxy does the same (http_ana.c, abort_keep_alive).
+            Abort(SessionOutcome.ServerReset, abort: false);
         }
         else
         {
-            if (!Answer.HasBegun && !wasStale)
-                Server!.Server.Erred();
+            if (!Response.HasBegun && !wasStale)
+                Server!.Server.RecordConnectionError();
             if (!wasStale)
-                Server!.Server.AnsweredBadly();
+                Server!.Server.RecordBadResponse();
             Fail(502, SessionOutcome.ServerReset);
         }
     }
@@ -348,42 +348,42 @@ internal sealed class HttpTransaction : IExchangeOwner
         if (isFirst)
             Exchange.Reconnect();
         else
-            Exchange.GoOn(ConnectResult.Refused);
-        _session.RunAgain();
+            Exchange.ContinueConnect(ConnectResult.Refused);
+        _session.ScheduleResume();
     }
 
-    /// <summary>The server takes no more of the request. It may have answered before.</summary>
-    private void StopAsking() => Server!.Readable = Server.HungUp = true;
+    /// <summary>The server accepts no more of the request, but it may already have responded.</summary>
+    private void OnServerWriteFailed() => Server!.Readable = Server.HungUp = true;
 
-    /// <summary>The client has its answer, but the server will not get the rest of the request.</summary>
-    private void BreakOffRequest(SessionOutcome outcome)
+    /// <summary>Ends the transaction when the response is complete but the rest of the request cannot be forwarded.</summary>
+    private void AbortUpload(SessionOutcome outcome)
     {
-        (Outcome, ClientGoesOn) = (outcome, false);
+        (Outcome, ClientKeepAlive) = (outcome, false);
         Finish();
     }
 
     private void Finish()
     {
-        Exchange.Count(0, Answer.Body.TakeMoved());
-        if (Server is not null && Answer.ServerGoesOn && Request.Body.State == PumpState.Finished)
-            Exchange.Finish(ClientGoesOn);
+        Exchange.CountBytes(0, Response.Body.TakeByteCount());
+        if (Server is not null && Response.ServerKeepAlive && Request.Body.State == PumpState.Finished)
+            Exchange.Finish(ClientKeepAlive);
         else
-            Exchange.Leave();
+            Exchange.Release();
         (Server, State) = (null, TransactionState.Over);
-        Account.End(Outcome, Account.FailedIn);
+        Accounting.End(Outcome, Accounting.FailedPhase);
         Request.Body.Release();
-        Request.DropStart();
-        if (ClientGoesOn)
+        Request.ReleaseBuffers();
+        if (ClientKeepAlive)
             Request.Reset();
     }
 
-    private void Break(SessionOutcome outcome, bool abort = true) => (State, Outcome, Aborts) = (TransactionState.Broken, outcome, abort);
+    private void Abort(SessionOutcome outcome, bool abort = true) => (State, Outcome, Aborts) = (TransactionState.Broken, outcome, abort);
 
-    /// <summary>Forgets what was read and not used.</summary>
-    public void DropBuffers()
+    /// <summary>Discards data that was read but not used.</summary>
+    public void ReleaseBuffers()
     {
-        Request.Unread.Drop();
-        Request.DropStart();
-        Answer.Drop();
+        Request.Unread.Clear();
+        Request.ReleaseBuffers();
+        Response.ReleaseBuffer();
     }
 }

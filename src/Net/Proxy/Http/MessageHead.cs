@@ -2,7 +2,7 @@ using System.Text;
 
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>How the end of a body is found, RFC 9112 section 6.3.</summary>
+/// <summary>How the end of a body is determined (RFC 9112 section 6.3).</summary>
 internal enum BodyKind : byte
 {
     None,
@@ -12,17 +12,19 @@ internal enum BodyKind : byte
 }
 
 /// <summary>
-/// The fields of a message's head as offsets into its bytes, which the caller keeps; nothing is copied or allocated. One object serves
-/// one message after another. Used by one thread.
+/// The fields of a message head, as offsets into a buffer that the caller owns. Nothing is copied or allocated. Reused for successive
+/// messages on one thread.
 /// </summary>
-/// <param name="isAnswer">Servers may end lines in LF alone, continue a line on the next one, and say the same length twice in a field (RFC 9112
-/// sections 2.2, 5.2 and 6.3); of clients all that is an error.</param>
-internal abstract class MessageHead(bool isAnswer)
+/// <param name="isResponse">
+/// True for responses, which may use bare LF, folded lines and a repeated length in one field (RFC 9112 sections 2.2, 5.2 and 6.3). In
+/// requests these are errors.
+/// </param>
+internal abstract class MessageHead(bool isResponse)
 {
-    /// <summary>Fields that are looked at; HAProxy's tune.http.maxhdr is the same.</summary>
+    /// <summary>The maximum number of fields, the same as HAProxy's tune.http.maxhdr.</summary>
     public const int MaxFields = 101;
 
-    // A client names one to three. Each is compared with every field, so a head full of them would cost milliseconds.
+    // Real clients send one to three options. Each is compared with every field, so a head full of them would cost milliseconds.
     private const int MaxConnectionOptions = 16;
 
     private readonly HeadField[] _fields = new HeadField[MaxFields];
@@ -30,29 +32,29 @@ internal abstract class MessageHead(bool isAnswer)
 
     public Span<HeadField> Fields => _fields.AsSpan(0, _count);
 
-    /// <summary>Bytes of the head with its empty line.</summary>
+    /// <summary>The length of the head, including the empty line.</summary>
     public int Length { get; private set; }
 
     /// <summary>Where the field lines begin.</summary>
     public int FieldsStart { get; protected set; }
 
-    /// <summary>Some line cannot be passed on as it stands there, but only by its name and value.</summary>
-    public bool IsIrregular { get; protected set; }
+    /// <summary>True if some line cannot be forwarded verbatim and must be rewritten from its name and value.</summary>
+    public bool NeedsReformatting { get; protected set; }
 
     public bool IsHttp10 { get; protected set; }
 
     public BodyKind Body { get; protected set; }
 
-    /// <summary>With <see cref="BodyKind.Length"/>.</summary>
+    /// <summary>Valid for <see cref="BodyKind.Length"/>.</summary>
     public long ContentLength { get; protected set; }
 
     /// <summary>Whether the sender keeps its connection open after this message, RFC 9112 section 9.3.</summary>
     public bool KeepsAlive { get; protected set; }
 
     /// <summary>Whether the connection option <c>upgrade</c> and the field Upgrade are there.</summary>
-    public bool AsksUpgrade { get; private set; }
+    public bool RequestsUpgrade { get; private set; }
 
-    /// <summary>Whether the sender has dated it.</summary>
+    /// <summary>True if the message has a Date header.</summary>
     public bool HasDate { get; private set; }
 
     protected bool HasContentLength { get; private set; }
@@ -61,7 +63,7 @@ internal abstract class MessageHead(bool isAnswer)
 
     public ReadOnlySpan<byte> Value(ReadOnlySpan<byte> bytes, in HeadField field) => bytes.Slice(field.ValueStart, field.ValueLength);
 
-    /// <summary>The first field of a name; false if there is none.</summary>
+    /// <summary>Finds the first field with the name that is not dropped.</summary>
     public bool TryFind(FieldName name, out int index)
     {
         for (index = 0; index < _count; index++)
@@ -73,7 +75,7 @@ internal abstract class MessageHead(bool isAnswer)
         return false;
     }
 
-    /// <summary>Whether a field has a name, given in lower case.</summary>
+    /// <summary>True if the field has the given lowercase name.</summary>
     public static bool IsNamed(ReadOnlySpan<byte> bytes, in HeadField field, ReadOnlySpan<byte> name) =>
         field.NameLength == name.Length && Ascii.EqualsIgnoreCase(bytes.Slice(field.Start, field.NameLength), name);
 
@@ -89,12 +91,12 @@ internal abstract class MessageHead(bool isAnswer)
         {
             var length = bytes[at..].IndexOf((byte)'\n');
             if (length < 0)
-                return CheckPartial(bytes[at..], isAnswer && _count > 0);
+                return CheckPartial(bytes[at..], isResponse && _count > 0);
             var end = at + length + 1;
             var isBare = length == 0 || bytes[end - 2] != '\r';
-            if (isBare && !isAnswer)
+            if (isBare && !isResponse)
                 return HeadError.BareLineFeed;
-            IsIrregular |= isBare;
+            NeedsReformatting |= isBare;
             var text = isBare ? length : length - 1;
             if (text == 0)
             {
@@ -102,7 +104,7 @@ internal abstract class MessageHead(bool isAnswer)
                 return HeadError.None;
             }
 
-            var error = HeadSyntax.IsWhite(bytes[at]) && isAnswer && _count > 0
+            var error = HeadSyntax.IsWhiteSpace(bytes[at]) && isResponse && _count > 0
                 ? Unfold(bytes, at, at + text, end)
                 : ParseField(bytes, at, at + text, end);
             if (error != HeadError.None)
@@ -111,10 +113,10 @@ internal abstract class MessageHead(bool isAnswer)
         }
     }
 
-    /// <summary>Finds out about connection and body from the fields that both kinds of message have.</summary>
+    /// <summary>Determines keep-alive and body framing from the fields common to requests and responses.</summary>
     protected HeadError ReadFraming(ReadOnlySpan<byte> bytes)
     {
-        HasContentLength = HasTransferEncoding = AsksUpgrade = HasDate = false;
+        HasContentLength = HasTransferEncoding = RequestsUpgrade = HasDate = false;
         ContentLength = 0;
         KeepsAlive = !IsHttp10;
         var hasUpgrade = false;
@@ -154,13 +156,13 @@ internal abstract class MessageHead(bool isAnswer)
         }
 
         KeepsAlive &= !closes;
-        AsksUpgrade &= hasUpgrade;
+        RequestsUpgrade &= hasUpgrade;
         if (!HasTransferEncoding)
             return HeadError.None;
         return IsHttp10 ? HeadError.BadTransferEncoding : HasContentLength ? HeadError.AmbiguousLength : HeadError.None;
     }
 
-    /// <summary>Judges the value of Transfer-Encoding.</summary>
+    /// <summary>Validates the value of Transfer-Encoding.</summary>
     protected abstract HeadError ReadTransferEncoding(ReadOnlySpan<byte> value);
 
     /// <summary>Drops every field of a name.</summary>
@@ -175,7 +177,7 @@ internal abstract class MessageHead(bool isAnswer)
 
     private HeadError ReadConnection(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> list, ref int options, ref bool closes)
     {
-        while (HeadSyntax.NextElement(ref list, out var option))
+        while (HeadSyntax.TryReadElement(ref list, out var option))
         {
             if (option.IsEmpty)
                 continue;
@@ -186,7 +188,7 @@ internal abstract class MessageHead(bool isAnswer)
             else if (Ascii.EqualsIgnoreCase(option, "keep-alive"u8))
                 KeepsAlive |= IsHttp10;
             else if (Ascii.EqualsIgnoreCase(option, "upgrade"u8))
-                AsksUpgrade = true;
+                RequestsUpgrade = true;
             else
                 DropOption(bytes, option);
         }
@@ -194,8 +196,8 @@ internal abstract class MessageHead(bool isAnswer)
         return HeadError.None;
     }
 
-    // RFC 9110 section 7.6.1: fields that Connection names are for this hop. Those without which the message would mean something else are
-    // never dropped on a stranger's word.
+    // RFC 9110 section 7.6.1: fields listed in Connection are hop-by-hop. The peer is not allowed to remove fields that determine the
+    // meaning of the message.
     private void DropOption(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> option)
     {
         for (var i = 0; i < _count; i++)
@@ -211,15 +213,15 @@ internal abstract class MessageHead(bool isAnswer)
 
     private HeadError ReadContentLength(ReadOnlySpan<byte> value, ref HeadField field)
     {
-        if (isAnswer && value.Contains((byte)','))
+        if (isResponse && value.Contains((byte)','))
         {
-            if (!HeadSyntax.IsRepeated(value, out var first))
+            if (!HeadSyntax.AllElementsEqual(value, out var first))
                 return HeadError.BadContentLength;
             value = value[..first];
-            (field.ValueLength, IsIrregular) = (first, true);
+            (field.ValueLength, NeedsReformatting) = (first, true);
         }
 
-        if (!HeadSyntax.TryDigits(value, out var length))
+        if (!HeadSyntax.TryParseDigits(value, out var length))
             return HeadError.BadContentLength;
         if (HasContentLength)
         {
@@ -245,10 +247,10 @@ internal abstract class MessageHead(bool isAnswer)
         if (rest.ContainsAny(HeadSyntax.Controls))
             return HeadError.BadFieldValue;
         var lead = 0;
-        while (lead < rest.Length && HeadSyntax.IsWhite(rest[lead]))
+        while (lead < rest.Length && HeadSyntax.IsWhiteSpace(rest[lead]))
             lead++;
         var length = rest.Length - lead;
-        while (length > 0 && HeadSyntax.IsWhite(rest[lead + length - 1]))
+        while (length > 0 && HeadSyntax.IsWhiteSpace(rest[lead + length - 1]))
             length--;
         ref var field = ref _fields[_count++];
         field.Start = at;
@@ -274,10 +276,10 @@ internal abstract class MessageHead(bool isAnswer)
         return HeadError.None;
     }
 
-    /// <summary>What can be said of a line whose end is missing, so that nonsense is refused before its end comes.</summary>
+    /// <summary>Validates an incomplete line, so that invalid input is rejected early.</summary>
     private static HeadError CheckPartial(ReadOnlySpan<byte> line, bool mayFold)
     {
-        if (line.IsEmpty || line[0] == '\r' || (mayFold && HeadSyntax.IsWhite(line[0])))
+        if (line.IsEmpty || line[0] == '\r' || (mayFold && HeadSyntax.IsWhiteSpace(line[0])))
             return HeadError.Incomplete;
         var colon = line.IndexOfAnyExcept(HeadSyntax.Token);
         return colon < 0 || (colon > 0 && line[colon] == ':') ? HeadError.Incomplete : NameError(line, colon);
@@ -285,7 +287,7 @@ internal abstract class MessageHead(bool isAnswer)
 
     private static HeadError NameError(ReadOnlySpan<byte> line, int nameEnd)
     {
-        if (nameEnd < 0 || !HeadSyntax.IsWhite(line[nameEnd]))
+        if (nameEnd < 0 || !HeadSyntax.IsWhiteSpace(line[nameEnd]))
             return HeadError.BadFieldName;
         return nameEnd == 0 ? HeadError.FoldedField : HeadError.SpaceBeforeColon;
     }

@@ -4,7 +4,7 @@ using HaActors.Net.Proxy.Http.Rules;
 
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>Methods that the proxy tells apart: their answers differ, or they may be sent twice (RFC 9110 section 9).</summary>
+/// <summary>The methods that the proxy distinguishes, because their responses differ or they may be retried (RFC 9110 section 9).</summary>
 internal enum RequestMethod : byte
 {
     Other,
@@ -19,7 +19,7 @@ internal enum RequestMethod : byte
 
 /// <summary>The head of a request, RFC 9112 section 3. See <see cref="MessageHead"/>.</summary>
 /// <param name="maxLength">The size of the largest head.</param>
-internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) : MessageHead(isAnswer: false)
+internal sealed class RequestHead(int maxLength = NodeSettings.MinBufferSize) : MessageHead(isResponse: false)
 {
     private readonly byte[] _normalizedHost = new byte[maxLength];
     private int _methodStart;
@@ -44,15 +44,15 @@ internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) 
     /// <summary>Empty until a rule reads the path.</summary>
     public NormalizedTarget Normalized { get; } = new(maxLength);
 
-    /// <summary>The target is an absolute URI: the host in it replaces the field (RFC 9112 section 3.2.2).</summary>
+    /// <summary>True if the target is an absolute URI, whose host overrides the Host header (RFC 9112 section 3.2.2).</summary>
     public bool IsAbsolute => _authorityLength > 0;
 
-    /// <summary>RFC 9110 section 9.2.2: doing it twice is as good as doing it once.</summary>
+    /// <summary>True if repeating the request has no further effect (RFC 9110 section 9.2.2).</summary>
     public bool IsIdempotent => Method is not (RequestMethod.Post or RequestMethod.Other);
 
     public ReadOnlySpan<byte> MethodText(ReadOnlySpan<byte> bytes) => bytes.Slice(_methodStart, _methodLength);
 
-    /// <summary>The request line without its end.</summary>
+    /// <summary>The request line without CRLF.</summary>
     public ReadOnlySpan<byte> Line(ReadOnlySpan<byte> bytes) => bytes[_methodStart..(FieldsStart - 2)];
 
     public ReadOnlySpan<byte> Target(ReadOnlySpan<byte> bytes) => bytes.Slice(_targetStart, _targetLength);
@@ -60,12 +60,12 @@ internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) 
     public ReadOnlySpan<byte> Authority(ReadOnlySpan<byte> bytes) => bytes.Slice(_authorityStart, _authorityLength);
 
     /// <summary>
-    /// Without the query; where an absolute target has none, <c>/</c>, or <c>*</c> of OPTIONS (RFC 9112 section 3.2.4).
+    /// The path without the query. For an absolute target without a path it is <c>/</c>, or <c>*</c> for OPTIONS (RFC 9112 section 3.2.4).
     /// </summary>
     public ReadOnlySpan<byte> Path(ReadOnlySpan<byte> bytes) =>
         _pathLength > 0 ? bytes.Slice(_pathStart, _pathLength) : Method == RequestMethod.Options && _queryLength == 0 ? "*"u8 : "/"u8;
 
-    /// <summary>With its question mark; empty if there is none.</summary>
+    /// <summary>The query, including its question mark; empty if there is none.</summary>
     public ReadOnlySpan<byte> Query(ReadOnlySpan<byte> bytes) => bytes.Slice(_pathStart + _pathLength, _queryLength);
 
     /// <summary>The path with its query.</summary>
@@ -76,11 +76,11 @@ internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) 
         _normalizedHost.AsSpan(0, UriNormalizer.Host(host, _normalizedHost, out nameLength));
 
     /// <summary>
-    /// The value of the first field of a name, in lower case, as the server will see it: with an absolute target that of Host is in the
-    /// target. Whoever decides by fields asks here, or a client could show one host to us and another to the server.
+    /// Gets the first value of a header, given its lowercase name, as the server will see it. For an absolute target, Host comes from the
+    /// target. All header-based decisions must use this method, or a client could present one host to the proxy and another to the server.
     /// </summary>
-    /// <param name="isLast">The last field instead.</param>
-    public bool TryValue(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value, bool isLast = false)
+    /// <param name="isLast">True to get the last value instead.</param>
+    public bool TryGetValue(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value, bool isLast = false)
     {
         value = default;
         if (IsAbsolute && name.SequenceEqual("host"u8))
@@ -103,8 +103,10 @@ internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) 
         return isFound;
     }
 
-    /// <summary>Parses the head at the beginning of the bytes; empty lines before it are skipped (RFC 9112 section 2.2).</summary>
-    /// <param name="isStream">It is what we made of a request of HTTP/2, and says so. Its host is in the target.</param>
+    /// <summary>Parses the head at the start of the buffer. Leading empty lines are skipped (RFC 9112 section 2.2).</summary>
+    /// <param name="isStream">
+    /// True if the head was converted from HTTP/2. It then has the version HTTP/2.0 and its host in the target.
+    /// </param>
     public HeadError Parse(Span<byte> bytes, bool isStream = false)
     {
         _isStream = isStream;
@@ -129,7 +131,7 @@ internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) 
     {
         if (Ascii.EqualsIgnoreCase(value, "chunked"u8))
             return HeadError.None;
-        // "gzip, chunked" is legal and not ours to decode; everything else has no end that both sides would agree on.
+        // "gzip, chunked" is valid, but the proxy does not decode it. Any other value leaves the end of the body ambiguous.
         var comma = value.LastIndexOf((byte)',');
         return comma > 0 && Ascii.EqualsIgnoreCase(HeadSyntax.Trim(value[(comma + 1)..]), "chunked"u8)
             && !HeadSyntax.Trim(value[..comma]).ContainsAnyExcept(HeadSyntax.Token) && !Ascii.EqualsIgnoreCase(HeadSyntax.Trim(value[..comma]), "chunked"u8)
@@ -224,7 +226,7 @@ internal sealed class RequestHead(int maxLength = NodeSettings.LeastBufferSize) 
         return HeadError.None;
     }
 
-    /// <summary>A host with or without a port and nothing else: no user name, which RFC 9110 section 4.2.4 has refused.</summary>
+    /// <summary>True for a host with an optional port. User information is rejected, as RFC 9110 section 4.2.4 recommends.</summary>
     private static bool IsHost(ReadOnlySpan<byte> text)
     {
         if (text.ContainsAnyExcept(HeadSyntax.Host))

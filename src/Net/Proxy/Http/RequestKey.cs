@@ -4,7 +4,7 @@ using HaActors.Net.Proxy.Http.Rules;
 
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>What tells clients apart in mode http, for limits and stick tables: a header or a cookie of their requests.</summary>
+/// <summary>The header or cookie that identifies a client in mode http, for limits and stick tables.</summary>
 internal sealed class RequestKey
 {
     private readonly byte[] _name;
@@ -15,19 +15,19 @@ internal sealed class RequestKey
     public RequestKey(StickKey on, string name)
     {
         var header = name.ToLowerInvariant();
-        (_isCookie, _isWhole, _isHost) = (on == StickKey.Cookie, HeaderItems.IsSingle(header), header == "host");
+        (_isCookie, _isWhole, _isHost) = (on == StickKey.Cookie, HeaderItems.IsSingleValued(header), header == "host");
         _name = Encoding.ASCII.GetBytes(_isCookie ? name : header);
     }
 
     /// <summary>
-    /// Reads it; false: the request has none. Of a header it is what HAProxy's <c>hdr</c> yields, the last value of the last line: a proxy in front of us
-    /// adds its word there, and all before it may be the client's invention.
+    /// Reads the key; returns false if the request has none. For a header it is the last value of the last line, like HAProxy's <c>hdr</c>.
+    /// A proxy in front of this one appends its value there, and the client can forge the earlier ones.
     /// </summary>
     public bool TryRead(RequestHead head, ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> value)
     {
         if (_isCookie)
             return Cookies.TryFind(bytes, head, _name, out _, out value);
-        if (!head.TryValue(bytes, _name, out value, isLast: true))
+        if (!head.TryGetValue(bytes, _name, out value, isLast: true))
             return false;
         if (!_isWhole)
             value = HeaderItems.Last(value);

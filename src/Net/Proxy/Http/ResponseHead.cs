@@ -3,17 +3,17 @@ using System.Text;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>The head of a response, RFC 9112 section 4. See <see cref="MessageHead"/>.</summary>
-internal sealed class ResponseHead() : MessageHead(isAnswer: true)
+internal sealed class ResponseHead() : MessageHead(isResponse: true)
 {
     private int _lineLength;
 
     public int Status { get; private set; }
 
-    /// <summary>An answer that another one follows (1xx but 101).</summary>
+    /// <summary>True for a response that precedes the final one (1xx except 101).</summary>
     public bool IsInterim => Status is >= 100 and < 200 and not 101;
 
     /// <summary>With <see cref="BodyKind.Chunked"/>: the content has another transfer coding inside the chunks.</summary>
-    public bool IsCoded { get; private set; }
+    public bool HasOtherTransferCoding { get; private set; }
 
     /// <summary>True if the server sent both Content-Length and Transfer-Encoding. The former has been dropped.</summary>
     public bool HadAmbiguousLength { get; private set; }
@@ -21,15 +21,15 @@ internal sealed class ResponseHead() : MessageHead(isAnswer: true)
     /// <summary>The status line without its CRLF.</summary>
     public ReadOnlySpan<byte> StatusLine(ReadOnlySpan<byte> bytes) => bytes[.._lineLength];
 
-    /// <summary>Parses the head at the beginning of the bytes.</summary>
-    /// <param name="answersHead">Whether the request was HEAD, whose answer has no body whatever its fields say.</param>
-    public HeadError Parse(Span<byte> bytes, bool answersHead)
+    /// <summary>Parses the head at the start of the buffer.</summary>
+    /// <param name="isHeadResponse">True if the request was HEAD, whose response has no body regardless of its headers.</param>
+    public HeadError Parse(Span<byte> bytes, bool isHeadResponse)
     {
         var length = bytes.IndexOf((byte)'\n');
         if (length < 0)
             return CheckPartial(bytes);
-        IsIrregular = length == 0 || bytes[length - 1] != '\r';
-        _lineLength = IsIrregular ? length : length - 1;
+        NeedsReformatting = length == 0 || bytes[length - 1] != '\r';
+        _lineLength = NeedsReformatting ? length : length - 1;
         var error = ParseStatusLine(bytes[.._lineLength]);
         if (error == HeadError.None)
             error = ParseFields(bytes, length + 1);
@@ -47,7 +47,7 @@ internal sealed class ResponseHead() : MessageHead(isAnswer: true)
             return error;
         }
 
-        if (answersHead || Status is < 200 or 204 or 304)
+        if (isHeadResponse || Status is < 200 or 204 or 304)
             Body = BodyKind.None;
         else if (HasTransferEncoding)
             Body = BodyKind.Chunked;
@@ -57,7 +57,7 @@ internal sealed class ResponseHead() : MessageHead(isAnswer: true)
             Body = BodyKind.UntilClose;
         if (Status is < 200 or 204)
         {
-            // RFC 9110 section 8.6, RFC 9112 section 6.1: these have neither.
+            // RFC 9110 section 8.6, RFC 9112 section 6.1: these responses must not have either header.
             Drop(FieldName.ContentLength);
             Drop(FieldName.TransferEncoding);
         }
@@ -67,10 +67,10 @@ internal sealed class ResponseHead() : MessageHead(isAnswer: true)
 
     protected override HeadError ReadTransferEncoding(ReadOnlySpan<byte> value)
     {
-        // Other codings may come first: they are the client's to undo. Chunked comes once and last, or the length is open.
+        // Other codings may come first and are left to the client. Chunked must appear once and last, or the length is undetermined.
         var chunked = false;
-        IsCoded = value.Contains((byte)',');
-        while (HeadSyntax.NextElement(ref value, out var coding))
+        HasOtherTransferCoding = value.Contains((byte)',');
+        while (HeadSyntax.TryReadElement(ref value, out var coding))
         {
             if (chunked || coding.IsEmpty)
                 return HeadError.BadTransferEncoding;
@@ -80,12 +80,12 @@ internal sealed class ResponseHead() : MessageHead(isAnswer: true)
         return chunked ? HeadError.None : HeadError.BadTransferEncoding;
     }
 
-    // "HTTP/1.1 200 OK"; the text may be missing, and with it the space before it.
+    // "HTTP/1.1 200 OK". The reason phrase and the space before it may be missing.
     private HeadError ParseStatusLine(ReadOnlySpan<byte> line)
     {
         if (line.Length < 12 || !line.StartsWith("HTTP/1."u8) || line[7] is not ((byte)'0' or (byte)'1') || line[8] != ' ')
             return HeadError.BadStartLine;
-        if (!HeadSyntax.TryDigits(line[9..12], out var status) || status < 100)
+        if (!HeadSyntax.TryParseDigits(line[9..12], out var status) || status < 100)
             return HeadError.BadStartLine;
         if (line.Length > 12 && (line[12] != ' ' || line[13..].ContainsAny(HeadSyntax.Controls)))
             return HeadError.BadStartLine;

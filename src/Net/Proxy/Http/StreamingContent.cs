@@ -5,10 +5,10 @@ namespace HaActors.Net.Proxy.Http;
 /// <summary>Recognizes messages that may stay open and silent for a long time, as a tunnel does.</summary>
 internal static class StreamingContent
 {
-    /// <summary>Whether it is a message of gRPC or gRPC-Web.</summary>
+    /// <summary>True for a gRPC or gRPC-Web message.</summary>
     public static bool IsGrpc(MessageHead head, ReadOnlySpan<byte> bytes) => HasContentType(head, bytes, "application/grpc"u8);
 
-    /// <summary>Whether it is a response of gRPC or carries server-sent events.</summary>
+    /// <summary>True for a gRPC response or server-sent events.</summary>
     public static bool IsStream(ResponseHead head, ReadOnlySpan<byte> bytes) =>
         IsGrpc(head, bytes) || HasContentType(head, bytes, "text/event-stream"u8);
 

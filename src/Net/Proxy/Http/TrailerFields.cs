@@ -1,26 +1,26 @@
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// Gathers and judges the trailer fields of one chunked body, RFC 9112 section 7.1.2. Nearly all bodies have none, which costs nothing; the
-/// memory for the others is made once per owner.
+/// Collects and validates the trailer fields of a chunked body (RFC 9112 section 7.1.2). Most bodies have none, which costs nothing.
+/// Otherwise the buffer is allocated once per instance.
 /// </summary>
 internal sealed class TrailerFields
 {
     private readonly TrailerHead _head = new();
     private byte[] _bytes = [];
     private int _count;
-    private int _kept;
+    private int _forwardedLength;
 
-    /// <summary>The lines that may pass, with the empty line that ends them; valid until the next body.</summary>
-    public ReadOnlySpan<byte> Kept => _kept == 0 ? "\r\n"u8 : _bytes.AsSpan(0, _kept);
+    /// <summary>The lines to forward, including the final empty line. Valid until the next body.</summary>
+    public ReadOnlySpan<byte> Forwarded => _forwardedLength == 0 ? "\r\n"u8 : _bytes.AsSpan(0, _forwardedLength);
 
-    public void Clear() => _count = _kept = 0;
+    public void Clear() => _count = _forwardedLength = 0;
 
-    /// <summary>Takes the next byte behind the last chunk.</summary>
-    /// <returns><see cref="HeadError.None"/> when it was the last one of the section.</returns>
+    /// <summary>Adds the next byte after the last chunk.</summary>
+    /// <returns><see cref="HeadError.None"/> if the byte completes the trailer section.</returns>
     public HeadError Add(byte next)
     {
-        // Two bytes decide the usual case, without memory.
+        // The usual case, an empty section, needs no buffer.
         if (_count == 0 && next == '\r')
         {
             _count = -1;
@@ -34,10 +34,10 @@ internal sealed class TrailerFields
         if (_count == _bytes.Length)
             return HeadError.TooLarge;
         _bytes[_count++] = next;
-        return next == '\n' ? Judge() : HeadError.Incomplete;
+        return next == '\n' ? ParseAndFilter() : HeadError.Incomplete;
     }
 
-    private HeadError Judge()
+    private HeadError ParseAndFilter()
     {
         var error = _head.Parse(_bytes.AsSpan(0, _count));
         if (error != HeadError.None)
@@ -48,16 +48,16 @@ internal sealed class TrailerFields
             if (field.Name != FieldName.Other)
                 continue;
             ReadOnlySpan<byte> line = _bytes.AsSpan(field.Start..field.End);
-            line.CopyTo(_bytes.AsSpan(_kept));
-            _kept += line.Length;
+            line.CopyTo(_bytes.AsSpan(_forwardedLength));
+            _forwardedLength += line.Length;
         }
 
-        "\r\n"u8.CopyTo(_bytes.AsSpan(_kept));
-        _kept += 2;
+        "\r\n"u8.CopyTo(_bytes.AsSpan(_forwardedLength));
+        _forwardedLength += 2;
         return HeadError.None;
     }
 
-    private sealed class TrailerHead() : MessageHead(isAnswer: false)
+    private sealed class TrailerHead() : MessageHead(isResponse: false)
     {
         public HeadError Parse(Span<byte> bytes) => ParseFields(bytes, 0);
 

@@ -1,16 +1,16 @@
 namespace HaActors.Net.Proxy.Http;
 
-/// <summary>How far a <see cref="HttpTransaction"/> is.</summary>
+/// <summary>The state of an <see cref="HttpTransaction"/>.</summary>
 internal enum TransactionState
 {
-    /// <summary>It is over: the client has its answer, and nobody takes more of the request. There may be another.</summary>
+    /// <summary>The client has its response, and no more of the request is forwarded. Another request may follow.</summary>
     Over,
 
     Underway,
 
-    /// <summary>The client and the server go on without HTTP.</summary>
+    /// <summary>The client and the server have switched to another protocol.</summary>
     Upgraded,
 
-    /// <summary>It broke off within the answer, and the client's connection has to end with it.</summary>
+    /// <summary>The transaction was aborted during the response, so the client connection must close.</summary>
     Broken,
 }

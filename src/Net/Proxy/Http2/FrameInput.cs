@@ -2,110 +2,110 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Proxy.Http2;
 
-/// <summary>How far the reading of frames came.</summary>
-internal enum FramesState
+/// <summary>The result of reading frames.</summary>
+internal enum FrameReadResult
 {
-    /// <summary>An event will tell more.</summary>
+    /// <summary>Nothing more can be read until the next event.</summary>
     Waiting,
 
-    /// <summary>There is more to read at once; others should have their turn first.</summary>
+    /// <summary>More can be read, but other connections run first.</summary>
     Yielded,
 
     /// <summary>The peer has finished sending.</summary>
     Ended,
 
-    /// <summary>The socket is broken.</summary>
+    /// <summary>The socket has failed.</summary>
     Broken,
 
-    /// <summary>The peer has broken the rules.</summary>
+    /// <summary>The peer has violated the protocol.</summary>
     Failed,
 }
 
 /// <summary>
-/// Cuts what a connection receives into frames. DATA is handed on as it comes, all others as a whole. Only what cannot be dealt with yet is kept. Used by
-/// the loop's thread.
+/// Splits a connection's input into frames. DATA is delivered as it arrives; other frames are delivered whole. Only bytes that cannot be
+/// processed yet are buffered. Used only on the loop's thread.
 /// </summary>
 internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection connection)
 {
-    // Reads in one go before other connections get their turn.
+    // The consecutive reads before yielding to other connections.
     private const int TurnsBeforeYield = 4;
 
-    private byte* _kept;
+    private byte* _pending;
     private int _count;
-    private bool _isUndealt;        // nobody has looked at what is kept
+    private bool _isUnparsed;        // the pending bytes have not been parsed yet
     private bool _awaitsPreface;
     private int _dataLeft, _paddingLeft;
     private bool _isLastData;
-    private Http2Stream? _stream;   // of the DATA frame that is under way; null: nobody wants it
+    private Http2Stream? _stream;   // the target of the current DATA frame; null discards it
 
-    /// <summary>Begins with what somebody else has received.</summary>
-    /// <param name="awaitsPreface">The peer begins with <see cref="FrameHeader.Preface"/>.</param>
+    /// <summary>Starts with bytes that were already received.</summary>
+    /// <param name="awaitsPreface">True if the peer starts with <see cref="FrameHeader.Preface"/>.</param>
     public void Begin(ReadOnlySpan<byte> received, bool awaitsPreface)
     {
         (_dataLeft, _paddingLeft, _stream, _awaitsPreface) = (0, 0, null, awaitsPreface);
         fixed (byte* bytes = received)
-            Keep(bytes, received.Length, isUndealt: !received.IsEmpty);
+            StorePending(bytes, received.Length, isUnparsed: !received.IsEmpty);
     }
 
-    /// <summary>Reads what there is.</summary>
-    public FramesState Read(Connection socket)
+    /// <summary>Reads and processes the available frames.</summary>
+    public FrameReadResult Read(Connection socket)
     {
         for (var turn = 0; ;)
         {
-            if (_isUndealt && connection.Output.IsCrowded)
-                return FramesState.Waiting;
-            var have = _count;
-            if (have > 0)
-                Buffer.MemoryCopy(_kept, memory.Input, StreamMemory.InputSize, have);
-            if (!_isUndealt)
+            if (_isUnparsed && connection.Output.IsBackedUp)
+                return FrameReadResult.Waiting;
+            var available = _count;
+            if (available > 0)
+                Buffer.MemoryCopy(_pending, memory.Input, StreamMemory.InputSize, available);
+            if (!_isUnparsed)
             {
                 if (!socket.Readable)
-                    return FramesState.Waiting;
+                    return FrameReadResult.Waiting;
                 if (turn++ == TurnsBeforeYield)
-                    return FramesState.Yielded;
-                var got = socket.Receive(memory.Input + have, StreamMemory.InputSize - have);
-                if (got <= 0)
-                    return got == 0 ? FramesState.Ended : Connection.WouldBlock() ? FramesState.Waiting : FramesState.Broken;
-                have += got;
+                    return FrameReadResult.Yielded;
+                var received = socket.Receive(memory.Input + available, StreamMemory.InputSize - available);
+                if (received <= 0)
+                    return received == 0 ? FrameReadResult.Ended : Connection.WouldBlock() ? FrameReadResult.Waiting : FrameReadResult.Broken;
+                available += received;
             }
 
-            var dealt = Deal(memory.Input, have);
+            var consumed = ParseFrames(memory.Input, available);
             if (connection.HasFailed)
-                return FramesState.Failed;
-            Keep(memory.Input + dealt, have - dealt, isUndealt: connection.Output.IsCrowded);
+                return FrameReadResult.Failed;
+            StorePending(memory.Input + consumed, available - consumed, isUnparsed: connection.Output.IsBackedUp);
         }
     }
 
-    /// <summary>Forgets what is kept.</summary>
-    public void Drop() => Keep(null, 0, isUndealt: false);
+    /// <summary>Discards the buffered bytes.</summary>
+    public void Clear() => StorePending(null, 0, isUnparsed: false);
 
-    /// <summary>The stream is closed; what still comes for it is nobody's.</summary>
-    public void Forget(Http2Stream stream)
+    /// <summary>Discards the rest of the current DATA frame if it belongs to this closed stream.</summary>
+    public void DetachStream(Http2Stream stream)
     {
         if (ReferenceEquals(stream, _stream))
             _stream = null;
     }
 
-    private void Keep(byte* bytes, int count, bool isUndealt)
+    private void StorePending(byte* bytes, int count, bool isUnparsed)
     {
-        if (count > 0 && _kept == null)
-            _kept = memory.Rent();
+        if (count > 0 && _pending == null)
+            _pending = memory.Rent();
         if (count > 0)
-            Buffer.MemoryCopy(bytes, _kept, StreamMemory.BlockSize, count);
-        else if (_kept != null)
-            memory.Return(_kept);
+            Buffer.MemoryCopy(bytes, _pending, StreamMemory.BlockSize, count);
+        else if (_pending != null)
+            memory.Return(_pending);
         if (count == 0)
-            _kept = null;
-        (_count, _isUndealt) = (count, isUndealt && count > 0);
+            _pending = null;
+        (_count, _isUnparsed) = (count, isUnparsed && count > 0);
     }
 
-    /// <returns>Bytes that were dealt with.</returns>
-    private int Deal(byte* bytes, int have)
+    /// <returns>The bytes consumed.</returns>
+    private int ParseFrames(byte* bytes, int available)
     {
         var at = 0;
         if (_awaitsPreface)
         {
-            var start = new ReadOnlySpan<byte>(bytes, Math.Min(have, FrameHeader.Preface.Length));
+            var start = new ReadOnlySpan<byte>(bytes, Math.Min(available, FrameHeader.Preface.Length));
             if (!FrameHeader.Preface.StartsWith(start))
                 connection.Fail(Http2Violation.InvalidPreface);
             if (start.Length < FrameHeader.Preface.Length)
@@ -114,40 +114,40 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
             _awaitsPreface = false;
         }
 
-        while (at < have && !connection.HasFailed && !connection.Output.IsCrowded)
+        while (at < available && !connection.HasFailed && !connection.Output.IsBackedUp)
         {
             if (_dataLeft + _paddingLeft > 0)
             {
-                at += PassData(bytes + at, have - at);
+                at += ConsumeData(bytes + at, available - at);
                 continue;
             }
 
-            if (have - at < FrameHeader.Size)
+            if (available - at < FrameHeader.Size)
                 break;
             var header = FrameHeader.Read(new ReadOnlySpan<byte>(bytes + at, FrameHeader.Size));
-            if (!connection.Expects(header))
+            if (!connection.ValidateFrame(header))
                 break;
             var payload = bytes + at + FrameHeader.Size;
             if (header.Type == FrameType.Data)
             {
                 var isPadded = header.Has(FrameFlags.Padded) && header.Length > 0;
-                if (isPadded && have - at == FrameHeader.Size)
+                if (isPadded && available - at == FrameHeader.Size)
                     break;
                 at += FrameHeader.Size + (isPadded ? 1 : 0);
                 BeginData(header, isPadded ? *payload : -1);
                 continue;
             }
 
-            if (have - at < FrameHeader.Size + header.Length)
+            if (available - at < FrameHeader.Size + header.Length)
                 break;
             at += FrameHeader.Size + header.Length;
-            connection.Take(header, new ReadOnlySpan<byte>(payload, header.Length));
+            connection.ProcessFrame(header, new ReadOnlySpan<byte>(payload, header.Length));
         }
 
         return at;
     }
 
-    /// <param name="padding">Bytes at the end of the frame; -1: it has not even their number.</param>
+    /// <param name="padding">The padding length, or -1 if the frame has no Pad Length field.</param>
     private void BeginData(in FrameHeader header, int padding)
     {
         var length = header.Length - (padding < 0 ? 0 : 1);
@@ -157,17 +157,17 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
             return;
         }
 
-        _stream = connection.TakeData(header, isEmpty: length == Math.Max(padding, 0));
+        _stream = connection.OnDataFrame(header, isEmpty: length == Math.Max(padding, 0));
         _paddingLeft = Math.Max(padding, 0);
         _dataLeft = length - _paddingLeft;
         _isLastData = header.Has(FrameFlags.EndStream);
         if (header.Length > _dataLeft)
-            _stream?.GiveWindow(header.Length - _dataLeft);
+            _stream?.ReleaseWindow(header.Length - _dataLeft);
         if (_dataLeft == 0)
-            Give(null, 0, _isLastData);
+            DeliverData(null, 0, _isLastData);
     }
 
-    private int PassData(byte* bytes, int count)
+    private int ConsumeData(byte* bytes, int count)
     {
         if (_dataLeft == 0)
         {
@@ -178,16 +178,16 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
 
         count = Math.Min(count, _dataLeft);
         _dataLeft -= count;
-        Give(bytes, count, _isLastData && _dataLeft == 0);
+        DeliverData(bytes, count, _isLastData && _dataLeft == 0);
         return count;
     }
 
-    private void Give(byte* bytes, int count, bool isEnd)
+    private void DeliverData(byte* bytes, int count, bool isEnd)
     {
         if (_stream is not { } stream)
             return;
         var error = stream.ReceiveData(bytes, count, isEnd);
         if (error != Http2Error.None)
-            connection.Break(stream, error);
+            connection.FailStream(stream, error);
     }
 }

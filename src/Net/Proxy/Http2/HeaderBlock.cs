@@ -4,8 +4,8 @@ using HaActors.Net.Wire.Http2;
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>
-/// A compressed list of fields: that of HEADERS, or of HEADERS and the CONTINUATION frames behind it, for which there is a buffer as long. Used by the
-/// loop's thread.
+/// A compressed header block from a HEADERS frame and any CONTINUATION frames. A buffer is rented only while it spans several frames. Used
+/// only on the loop's thread.
 /// </summary>
 internal sealed unsafe class HeaderBlock(StreamMemory memory)
 {
@@ -13,36 +13,36 @@ internal sealed unsafe class HeaderBlock(StreamMemory memory)
     private const int FreeFrames = 32;
     private const int MinFrameSize = 128;
 
-    private byte* _bytes;       // in the frame, or rented
+    private byte* _bytes;       // points into the frame or to a rented buffer
     private int _count;
     private int _frames;
     private bool _isRented;
 
-    /// <summary>Which it belongs to while more is to come; 0: none is under way.</summary>
+    /// <summary>The stream of an unfinished block; 0 if there is none.</summary>
     public int Stream { get; private set; }
 
-    /// <summary>Nothing follows in the stream behind it.</summary>
+    /// <summary>True if the block ends its stream.</summary>
     public bool IsEnd { get; private set; }
 
     /// <summary>The priority fields name the stream itself, which RFC 7540 section 5.3.1 forbids.</summary>
     public bool DependsOnItself { get; private set; }
 
-    /// <summary>Takes in a frame.</summary>
-    /// <param name="payload">In memory that does not move.</param>
+    /// <summary>Adds a frame.</summary>
+    /// <param name="payload">Must be in pinned memory.</param>
     public Http2Violation? Add(in FrameHeader header, ReadOnlySpan<byte> payload)
     {
         if (header.Type == FrameType.Headers)
         {
             (IsEnd, _frames, _count) = (header.Has(FrameFlags.EndStream), 0, 0);
-            if (!Strip(header, ref payload))
+            if (!TryStripPadding(header, ref payload))
                 return Http2Violation.InvalidPadding;
         }
 
         fixed (byte* bytes = payload)
         {
             if (_frames++ == 0 && header.Has(FrameFlags.EndHeaders))
-                Point(bytes, payload.Length);
-            else if (!Append(bytes, payload.Length))
+                SetBytes(bytes, payload.Length);
+            else if (!TryAppend(bytes, payload.Length))
                 return Http2Violation.HeaderBlockTooLarge;
             else if (_frames > FreeFrames + (_count / MinFrameSize))
                 return Http2Violation.ContinuationFlood;
@@ -52,25 +52,24 @@ internal sealed unsafe class HeaderBlock(StreamMemory memory)
         return null;
     }
 
-    /// <summary>The whole list, good until the next frame is taken in.</summary>
+    /// <summary>The complete block, valid until the next frame is added.</summary>
     public ReadOnlySpan<byte> Bytes => new(_bytes, _count);
 
-    /// <summary>Forgets it.</summary>
-    public void Drop()
+    public void Clear()
     {
         if (_isRented)
             memory.Return(_bytes);
-        Point(null, 0);
+        SetBytes(null, 0);
         (_isRented, Stream) = (false, 0);
     }
 
-    private void Point(byte* bytes, int count)
+    private void SetBytes(byte* bytes, int count)
     {
         _bytes = bytes;
         _count = count;
     }
 
-    private bool Append(byte* bytes, int count)
+    private bool TryAppend(byte* bytes, int count)
     {
         if (!_isRented)
             _bytes = memory.Rent();
@@ -84,8 +83,8 @@ internal sealed unsafe class HeaderBlock(StreamMemory memory)
         return true;
     }
 
-    /// <summary>Takes off what is not of the list.</summary>
-    private bool Strip(in FrameHeader header, ref ReadOnlySpan<byte> payload)
+    /// <summary>Removes the padding and priority fields.</summary>
+    private bool TryStripPadding(in FrameHeader header, ref ReadOnlySpan<byte> payload)
     {
         var before = (header.Has(FrameFlags.Padded) ? 1 : 0) + (header.Has(FrameFlags.Priority) ? 5 : 0);
         if (payload.Length < before)

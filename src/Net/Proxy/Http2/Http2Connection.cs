@@ -5,22 +5,22 @@ using HaActors.Net.Wire.Http2;
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>
-/// A connection of HTTP/2, RFC 9113: hands frames to its streams, and answers those that are for itself. What lists of fields mean and who is told of its end
-/// is up to its heirs. The object serves one connection after another. Used by the loop's thread.
+/// An HTTP/2 connection (RFC 9113). It dispatches frames to streams and replies to connection-level frames. Subclasses interpret header
+/// blocks and handle the end of the connection. Reused for successive connections. Used only on the loop's thread.
 /// </summary>
 internal abstract unsafe class Http2Connection : Http2Sender
 {
     private const int TableSize = 4096;     // the default of SETTINGS_HEADER_TABLE_SIZE
 
     // More than a client may have open, because all of its streams may be reset together.
-    private const int KeptClosed = 128;
+    private const int MaxRecentlyClosed = 128;
 
     private readonly FrameInput _input;
     private readonly HeaderBlock _block;
     private readonly HpackDecoder _decoder = new(TableSize);
-    private int[]? _closed;     // streams that we have closed last, about which the peer may not know yet; made for the first one
+    private int[]? _recentlyClosed;     // streams that the peer may not yet know are closed; created on first use
     private int _closedCount;
-    private bool _hasSaidLast;
+    private bool _goAwaySent;
     private int _goAwayStream;      // a later GOAWAY must not name a higher one (RFC 9113 section 6.8)
 
     protected Http2Connection(EventLoop loop)
@@ -30,22 +30,22 @@ internal abstract unsafe class Http2Connection : Http2Sender
         _block = new HeaderBlock(loop.Streams.Memory);
     }
 
-    /// <summary>The peer has told about itself.</summary>
+    /// <summary>True once the peer's first SETTINGS frame has arrived.</summary>
     protected bool HasSettings { get; private set; }
 
-    /// <summary>Whether the peer takes WebSockets (RFC 8441 section 3); null: it has not told yet.</summary>
-    public virtual bool? TakesWebSockets => false;
+    /// <summary>Whether the peer supports WebSockets (RFC 8441 section 3); null until its SETTINGS arrive.</summary>
+    public virtual bool? SupportsWebSockets => false;
 
     /// <summary>When the last stream ended, by the loop's clock.</summary>
     protected long IdleSince { get; private set; }
 
-    /// <summary>The highest number of a stream that there was.</summary>
-    protected int LastStream { get; set; }
+    /// <summary>The highest stream ID so far.</summary>
+    protected int LastStreamId { get; set; }
 
     /// <summary>The frame that is being processed; null before the first one.</summary>
     protected FrameHeader? CurrentFrame { get; private set; }
 
-    /// <summary>As <see cref="HeaderBlock.DependsOnItself"/>.</summary>
+    /// <summary>See <see cref="HeaderBlock.DependsOnItself"/>.</summary>
     protected bool DependsOnItself => _block.DependsOnItself;
 
     /// <summary>The number of bytes by which the receive windows of the streams may still grow.</summary>
@@ -54,23 +54,23 @@ internal abstract unsafe class Http2Connection : Http2Sender
     /// <summary>The peer is a client, so it opens the streams.</summary>
     protected abstract bool IsPeerClient { get; }
 
-    /// <summary>Takes a connection over.</summary>
-    /// <param name="received">What it has said already.</param>
+    /// <summary>Takes over a connection.</summary>
+    /// <param name="received">The bytes already received from the peer.</param>
     protected void Begin(Connection socket, ReadOnlySpan<byte> received, int window)
     {
         Begin(socket, window);
-        (LastStream, IdleSince, HasSettings, _hasSaidLast) = (0, Loop.Now, false, false);
+        (LastStreamId, IdleSince, HasSettings, _goAwaySent) = (0, Loop.Now, false, false);
         (CurrentFrame, _closedCount) = (null, 0);
-        _closed?.AsSpan().Clear();
+        _recentlyClosed?.AsSpan().Clear();
         _input.Begin(received, awaitsPreface: IsPeerClient);
     }
 
-    /// <summary>A list of fields has come as a whole, for <see cref="Decode"/>.</summary>
-    /// <param name="isEnd">Nothing follows in the stream.</param>
-    protected abstract void TakeFields(int stream, bool isEnd);
+    /// <summary>Called when a complete header block is ready for <see cref="TryDecode"/>.</summary>
+    /// <param name="isEnd">True if the block ends the stream.</param>
+    protected abstract void OnHeaderBlock(int stream, bool isEnd);
 
-    /// <summary>The connection ends for what the peer has done.</summary>
-    protected abstract void Blame(Http2Violation violation);
+    /// <summary>Reports the violation for which the connection is closed.</summary>
+    protected abstract void ReportAbuse(Http2Violation violation);
 
     /// <summary>The proxy has reset a stream because of what the peer sent.</summary>
     protected virtual void OnStreamError(int stream, Http2Error error)
@@ -83,31 +83,31 @@ internal abstract unsafe class Http2Connection : Http2Sender
     }
 
     /// <summary>The connection ends while a stream is open.</summary>
-    protected virtual void Abandon(Http2Stream stream) => stream.Break();
+    protected virtual void Abandon(Http2Stream stream) => stream.OnAborted();
 
-    /// <summary>The peer tells about itself.</summary>
-    protected virtual void Take(Http2Setting setting, uint value)
+    /// <summary>Handles a setting of the peer that the base class does not process.</summary>
+    protected virtual void OnSetting(Http2Setting setting, uint value)
     {
     }
 
-    /// <summary>The peer will take no stream behind this one.</summary>
-    protected virtual void TakeGoAway(int last)
+    /// <summary>Handles GOAWAY. The peer will not process streams with a higher ID.</summary>
+    protected virtual void OnGoAway(int last)
     {
     }
 
-    /// <summary>Reads what there is, and has sent what the socket has room for again.</summary>
-    public FramesState Read()
+    /// <summary>Reads the available frames, and schedules a flush if the socket has become writable.</summary>
+    public FrameReadResult Read()
     {
         if (!Output.IsEmpty && Socket.Writable)
-            FlushLater();
-        var state = HasFailed ? FramesState.Failed : _input.Read(Socket);
-        return IsBroken ? FramesState.Broken : state;
+            ScheduleFlush();
+        var state = HasFailed ? FrameReadResult.Failed : _input.Read(Socket);
+        return IsBroken ? FrameReadResult.Broken : state;
     }
 
-    /// <summary>The connection is over, and with it all streams.</summary>
+    /// <summary>Ends the connection and all its streams.</summary>
     public void End()
     {
-        SayLast(Http2Error.None);
+        SendGoAway(Http2Error.None);
         HasFailed = true;
         Send();
         while (Streams.Last is { } stream)
@@ -117,10 +117,10 @@ internal abstract unsafe class Http2Connection : Http2Sender
                 stream.Close(abort: true);
         }
 
-        _input.Drop();
-        _block.Drop();
+        _input.Clear();
+        _block.Clear();
         _decoder.Reset();
-        Output.Drop();
+        Output.Clear();
     }
 
     /// <summary>Ends the connection for an error of the peer, RFC 9113 section 5.4.1.</summary>
@@ -128,43 +128,43 @@ internal abstract unsafe class Http2Connection : Http2Sender
     {
         if (HasFailed)
             return;
-        SayLast(violation.Error);
+        SendGoAway(violation.Error);
         HasFailed = true;
-        Blame(violation);
+        ReportAbuse(violation);
     }
 
-    /// <summary>Tells the peer which of its streams was the last that is served.</summary>
-    protected void SayLast(Http2Error error)
+    /// <summary>Sends GOAWAY with the last stream that will be served.</summary>
+    protected void SendGoAway(Http2Error error)
     {
-        if (!_hasSaidLast)
-            _goAwayStream = IsPeerClient ? LastStream : 0;
-        if (!_hasSaidLast || error != Http2Error.None)
-            Say(FrameType.GoAway, 0, (uint)_goAwayStream, (uint)error, length: 8);
-        _hasSaidLast = true;
+        if (!_goAwaySent)
+            _goAwayStream = IsPeerClient ? LastStreamId : 0;
+        if (!_goAwaySent || error != Http2Error.None)
+            WriteFrame(FrameType.GoAway, 0, (uint)_goAwayStream, (uint)error, length: 8);
+        _goAwaySent = true;
     }
 
     /// <summary>Ends a stream for an error of the peer, RFC 9113 section 5.4.2.</summary>
-    public void Break(Http2Stream stream, Http2Error error)
+    public void FailStream(Http2Stream stream, Http2Error error)
     {
         if (stream.IsReset)
             return;
-        _input.Forget(stream);
-        Refuse(stream.Id, error);
-        stream.Break();
+        _input.DetachStream(stream);
+        RejectStream(stream.Id, error);
+        stream.OnAborted();
     }
 
-    /// <summary>Tells the peer that a stream is over.</summary>
-    public void Reset(int stream, Http2Error error)
+    /// <summary>Sends RST_STREAM.</summary>
+    public void SendReset(int stream, Http2Error error)
     {
-        Forget(stream);
-        Say(FrameType.ResetStream, stream, (uint)error);
+        RememberClosed(stream);
+        WriteFrame(FrameType.ResetStream, stream, (uint)error);
     }
 
-    /// <summary>Frames may still come for a stream that is closed.</summary>
-    public void Forget(int stream)
+    /// <summary>Records a closed stream for which frames may still arrive.</summary>
+    public void RememberClosed(int stream)
     {
         if (IsPeerClient)
-            (_closed ??= new int[KeptClosed])[_closedCount = (_closedCount + 1) % KeptClosed] = stream;
+            (_recentlyClosed ??= new int[MaxRecentlyClosed])[_closedCount = (_closedCount + 1) % MaxRecentlyClosed] = stream;
     }
 
     public void Add(Http2Stream stream) => Streams.Add(stream);
@@ -172,15 +172,15 @@ internal abstract unsafe class Http2Connection : Http2Sender
     public virtual void Remove(Http2Stream stream)
     {
         Streams.Remove(stream);
-        _input.Forget(stream);
+        _input.DetachStream(stream);
         IdleSince = Loop.Now;
     }
 
-    /// <summary>Whether a frame may come now; if not, the connection has failed.</summary>
-    public bool Expects(in FrameHeader header)
+    /// <summary>Checks that a frame is allowed now. If not, fails the connection and returns false.</summary>
+    public bool ValidateFrame(in FrameHeader header)
     {
         CurrentFrame = header;
-        var error = header.Judge();
+        var error = header.Validate();
         var isContinuation = header.Type == FrameType.Continuation;
         // RFC 9113 section 3.4.
         if (!HasSettings && (header.Type != FrameType.Settings || header.Has(FrameFlags.Ack)))
@@ -194,8 +194,8 @@ internal abstract unsafe class Http2Connection : Http2Sender
         return !HasFailed;
     }
 
-    /// <summary>Takes a whole frame, but not DATA.</summary>
-    public void Take(in FrameHeader header, ReadOnlySpan<byte> payload)
+    /// <summary>Processes a complete frame other than DATA.</summary>
+    public void ProcessFrame(in FrameHeader header, ReadOnlySpan<byte> payload)
     {
         switch (header.Type)
         {
@@ -203,7 +203,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
                 if (_block.Add(header, payload) is { } violation)
                     Fail(violation);
                 else if (header.Has(FrameFlags.EndHeaders))
-                    TakeFields(header.Stream, _block.IsEnd);
+                    OnHeaderBlock(header.Stream, _block.IsEnd);
                 break;
             case FrameType.Priority when header.Length != 5:
                 RejectPriority(header.Stream, Http2Violation.FrameSize);
@@ -211,45 +211,45 @@ internal abstract unsafe class Http2Connection : Http2Sender
             case FrameType.Priority when (BinaryPrimitives.ReadInt32BigEndian(payload) & int.MaxValue) == header.Stream:
                 RejectPriority(header.Stream, Http2Violation.SelfDependency);
                 break;
-            case FrameType.ResetStream when header.Stream > LastStream:
+            case FrameType.ResetStream when header.Stream > LastStreamId:
                 Fail(Http2Violation.IdleStream);
                 break;
             case FrameType.PushPromise:
                 Fail(Http2Violation.PushPromise);
                 break;
             case FrameType.ResetStream when Streams.Find(header.Stream) is { } stream:
-                TakeReset(stream, (Http2Error)BinaryPrimitives.ReadUInt32BigEndian(payload));
+                OnReset(stream, (Http2Error)BinaryPrimitives.ReadUInt32BigEndian(payload));
                 break;
             case FrameType.Settings when header.Has(FrameFlags.Ack):
                 OnSettingsAcknowledged();
                 break;
             case FrameType.Settings:
-                TakeSettings(payload);
+                ProcessSettings(payload);
                 HasSettings = true;
-                Say(FrameType.Settings, 0, length: 0, flags: FrameFlags.Ack);
+                WriteFrame(FrameType.Settings, 0, length: 0, flags: FrameFlags.Ack);
                 CountControlFrame(Http2Violation.SettingsFlood);
                 break;
             case FrameType.Ping when !header.Has(FrameFlags.Ack):
-                Say(FrameType.Ping, 0, BinaryPrimitives.ReadUInt32BigEndian(payload), BinaryPrimitives.ReadUInt32BigEndian(payload[4..]), length: 8, FrameFlags.Ack);
+                WriteFrame(FrameType.Ping, 0, BinaryPrimitives.ReadUInt32BigEndian(payload), BinaryPrimitives.ReadUInt32BigEndian(payload[4..]), length: 8, FrameFlags.Ack);
                 CountControlFrame(Http2Violation.PingFlood);
                 break;
             case FrameType.GoAway:
-                TakeGoAway(BinaryPrimitives.ReadInt32BigEndian(payload) & int.MaxValue);
+                OnGoAway(BinaryPrimitives.ReadInt32BigEndian(payload) & int.MaxValue);
                 break;
             case FrameType.WindowUpdate:
-                TakeWindow(header.Stream, BinaryPrimitives.ReadInt32BigEndian(payload) & int.MaxValue);
+                ProcessWindowUpdate(header.Stream, BinaryPrimitives.ReadInt32BigEndian(payload) & int.MaxValue);
                 break;
         }
     }
 
-    /// <summary>A DATA frame begins.</summary>
-    /// <param name="isEmpty">It carries padding at most.</param>
-    /// <returns>Whose it is; null: nobody wants it.</returns>
-    public Http2Stream? TakeData(in FrameHeader header, bool isEmpty)
+    /// <summary>Handles the start of a DATA frame.</summary>
+    /// <param name="isEmpty">True if the frame carries nothing but padding.</param>
+    /// <returns>The target stream, or null to discard the data.</returns>
+    public Http2Stream? OnDataFrame(in FrameHeader header, bool isEmpty)
     {
-        if (header.Stream > LastStream || !Window.Receive(header.Length))
+        if (header.Stream > LastStreamId || !Window.TryReceive(header.Length))
         {
-            Fail(header.Stream > LastStream ? Http2Violation.IdleStream : Http2Violation.WindowExceeded);
+            Fail(header.Stream > LastStreamId ? Http2Violation.IdleStream : Http2Violation.WindowExceeded);
             return null;
         }
 
@@ -260,58 +260,57 @@ internal abstract unsafe class Http2Connection : Http2Sender
             OnPayloadFrame();
         if (stream is null or { IsReset: true })
         {
-            RefuseClosed(header.Stream);
+            RejectClosedStream(header.Stream);
             stream = null;
         }
-        else if (!stream.TakeWindow(header.Length))
+        else if (!stream.TryConsumeWindow(header.Length))
         {
-            Break(stream, Http2Error.FlowControl);
+            FailStream(stream, Http2Error.FlowControl);
             stream = null;
         }
 
-        GiveWindow();
+        SendWindowUpdate();
         return stream;
     }
 
-    /// <summary>Bytes have come that a stream keeps, or, if negative, that it keeps no more.</summary>
+    /// <summary>Counts bytes that a stream has buffered or, if negative, released.</summary>
     public void CountUnread(int bytes)
     {
-        Window.Keep(bytes);
+        Window.AddUnread(bytes);
         if (bytes < 0)
-            GiveWindow();
+            SendWindowUpdate();
     }
 
-    /// <summary>The peer has ended a stream before its time.</summary>
-    protected virtual void TakeReset(Http2Stream stream, Http2Error error) => stream.Break();
+    /// <summary>Handles RST_STREAM from the peer.</summary>
+    protected virtual void OnReset(Http2Stream stream, Http2Error error) => stream.OnAborted();
 
-    /// <summary>Reads the list of fields that has come.</summary>
-    /// <returns>False: the connection has failed, as later lists could not be read.</returns>
-    protected bool Decode(FieldText fields)
+    /// <summary>Decodes the received header block.</summary>
+    /// <returns>False if the connection has failed, because later blocks could not be decoded either.</returns>
+    protected bool TryDecode(Http1HeadWriter fields)
     {
         var isRead = _decoder.Decode(_block.Bytes, fields) != HpackResult.Malformed;
-        _block.Drop();
+        _block.Clear();
         if (!isRead)
             Fail(Http2Violation.InvalidHeaderBlock);
         return isRead;
     }
 
-    /// <summary>Takes the fields behind the body of a stream.</summary>
-    protected void TakeTrailers(Http2Stream stream, bool isEnd)
+    protected void ProcessTrailers(Http2Stream stream, bool isEnd)
     {
         var trailers = Loop.Streams.Trailers;
         trailers.Begin();
-        if (!Decode(trailers))
+        if (!TryDecode(trailers))
             return;
-        var isGood = isEnd && !trailers.IsMalformed && !trailers.IsTooLong;
-        var error = stream.HasEnded ? Http2Error.StreamClosed : isGood ? stream.ReceiveTrailers(Loop.Streams.Memory.Text, trailers.Length) : Http2Error.Protocol;
+        var isValid = isEnd && !trailers.IsMalformed && !trailers.IsTooLong;
+        var error = stream.HasEnded ? Http2Error.StreamClosed : isValid ? stream.ReceiveTrailers(Loop.Streams.Memory.Text, trailers.Length) : Http2Error.Protocol;
         if (error != Http2Error.None)
-            Break(stream, error);
+            FailStream(stream, error);
     }
 
-    /// <summary>Ends a stream that the peer has spoilt, which it may not have us do all the time.</summary>
-    protected void Refuse(int stream, Http2Error error)
+    /// <summary>Resets a stream because of a peer error, and reports the error for flood limiting.</summary>
+    protected void RejectStream(int stream, Http2Error error)
     {
-        Reset(stream, error);
+        SendReset(stream, error);
         OnStreamError(stream, error);
     }
 
@@ -319,13 +318,13 @@ internal abstract unsafe class Http2Connection : Http2Sender
     /// Handles a frame for a closed stream. A client gets STREAM_CLOSED, unless the frame may have crossed our RST_STREAM. A server's
     /// frame is discarded (RFC 9113 section 5.1): thousands of its streams may be cancelled together.
     /// </summary>
-    protected void RefuseClosed(int stream)
+    protected void RejectClosedStream(int stream)
     {
         if (IsPeerClient && !WasClosedByUs(stream))
-            Refuse(stream, Http2Error.StreamClosed);
+            RejectStream(stream, Http2Error.StreamClosed);
     }
 
-    protected bool WasClosedByUs(int stream) => _closed.AsSpan().Contains(stream);
+    protected bool WasClosedByUs(int stream) => _recentlyClosed.AsSpan().Contains(stream);
 
     protected void CountControlFrame(Http2Violation flood)
     {
@@ -337,30 +336,30 @@ internal abstract unsafe class Http2Connection : Http2Sender
     private void RejectPriority(int id, Http2Violation violation)
     {
         if (Streams.Find(id) is { } stream)
-            Break(stream, violation.Error);
+            FailStream(stream, violation.Error);
         else
             Fail(violation);
     }
 
-    private void GiveWindow()
+    private void SendWindowUpdate()
     {
         // A server's connection is never held up: it carries the responses of many clients, some of which may have paused.
         if (!HasFailed && Window.TakeCredit(limitsUnread: IsPeerClient && Loop.Streams.Memory.IsOverBudget) is > 0 and var credit)
-            Say(FrameType.WindowUpdate, 0, (uint)credit);
+            WriteFrame(FrameType.WindowUpdate, 0, (uint)credit);
     }
 
-    private void TakeWindow(int id, int more)
+    private void ProcessWindowUpdate(int id, int increment)
     {
-        if (id > LastStream)
+        if (id > LastStreamId)
             Fail(Http2Violation.IdleStream);
-        else if (id == 0 && (more == 0 || !Window.Widen(more)))
-            Fail(more == 0 ? Http2Violation.ZeroWindowUpdate : Http2Violation.WindowOverflow);
-        else if (id > 0 && Streams.Find(id) is { } stream && (more == 0 || !stream.Widen(more)))
-            Break(stream, more == 0 ? Http2Error.Protocol : Http2Error.FlowControl);
+        else if (id == 0 && (increment == 0 || !Window.TryIncrease(increment)))
+            Fail(increment == 0 ? Http2Violation.ZeroWindowUpdate : Http2Violation.WindowOverflow);
+        else if (id > 0 && Streams.Find(id) is { } stream && (increment == 0 || !stream.TryIncreaseWindow(increment)))
+            FailStream(stream, increment == 0 ? Http2Error.Protocol : Http2Error.FlowControl);
         WakeWaiting();
     }
 
-    private void TakeSettings(ReadOnlySpan<byte> payload)
+    private void ProcessSettings(ReadOnlySpan<byte> payload)
     {
         for (; payload.Length > 0 && !HasFailed; payload = payload[6..])
         {
@@ -369,21 +368,21 @@ internal abstract unsafe class Http2Connection : Http2Sender
             switch (setting)
             {
                 case Http2Setting.EnablePush when value > 1:
-                case Http2Setting.MaxFrameSize when value is < FrameHeader.LeastMaxLength or >= 1 << 24:
+                case Http2Setting.MaxFrameSize when value is < FrameHeader.DefaultMaxFrameSize or >= 1 << 24:
                     Fail(Http2Violation.InvalidSetting);
                     break;
-                case Http2Setting.InitialWindowSize when value > int.MaxValue || !Streams.Widen((int)value - FirstWindow):
+                case Http2Setting.InitialWindowSize when value > int.MaxValue || !Streams.TryIncreaseWindows((int)value - InitialSendWindow):
                     Fail(Http2Violation.WindowOverflow);
                     break;
                 case Http2Setting.InitialWindowSize:
-                    FirstWindow = (int)value;
+                    InitialSendWindow = (int)value;
                     WakeWaiting();
                     break;
                 case Http2Setting.HeaderTableSize:
                     MustResizeTable |= value < TableSize;
                     break;
                 default:
-                    Take(setting, value);
+                    OnSetting(setting, value);
                     break;
             }
         }

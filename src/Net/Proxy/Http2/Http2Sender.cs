@@ -5,14 +5,15 @@ using HaActors.Net.Wire.Http2;
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>
-/// The sending side of an HTTP/2 connection: shares room and window among its streams, in turn, and sends what they have written together. Used by the loop's thread.
+/// The sending side of an HTTP/2 connection. It shares buffer space and the send window among the streams in turn, and sends their frames
+/// in batches. Used only on the loop's thread.
 /// </summary>
 internal abstract class Http2Sender(EventLoop loop)
 {
     // Bounds the estimate for a peer that delays its acknowledgement. A geostationary satellite link takes about 600 ms.
     private const long MaxRoundTripMicroseconds = 1_000_000;
 
-    private bool _isFlushing;
+    private bool _isFlushScheduled;
     private FloodMeter _controlFrames;
     private long _settingsSentAt;
     private long _roundTrip;        // negative until the peer has acknowledged our SETTINGS
@@ -30,23 +31,25 @@ internal abstract class Http2Sender(EventLoop loop)
 
     protected StreamTable Streams { get; } = new();
 
-    /// <summary>Carries the frames.</summary>
+    /// <summary>The underlying connection.</summary>
     public Connection Socket { get; private set; } = null!;
 
-    public FrameOutput Output { get; } = new(loop.Memory);
+    public FrameWriter Output { get; } = new(loop.Memory);
 
-    public FieldMemo Fields => loop.Streams.Fields;
+    public EncodedFieldCache FieldCache => loop.Streams.FieldCache;
 
-    /// <summary>What the peer lets us send in a new stream.</summary>
-    public int FirstWindow { get; protected set; }
+    /// <summary>The send window of a new stream.</summary>
+    public int InitialSendWindow { get; protected set; }
 
-    /// <summary>Open streams.</summary>
-    public int Count => Streams.Count;
+    /// <summary>The number of open streams.</summary>
+    public int StreamCount => Streams.Count;
 
-    /// <summary>No frame counts any more: the peer has broken the rules, the socket is broken, or we have ended it.</summary>
+    /// <summary>
+    /// True if no more frames are processed: the peer violated the protocol, the socket failed, or the proxy ended the connection.
+    /// </summary>
     public bool HasFailed { get; protected set; }
 
-    /// <summary>The socket is broken.</summary>
+    /// <summary>True if the socket has failed.</summary>
     protected bool IsBroken { get; private set; }
 
     protected ref ConnectionWindow Window => ref _window;
@@ -56,7 +59,7 @@ internal abstract class Http2Sender(EventLoop loop)
     /// <param name="window">The initial receive window of the connection, in bytes.</param>
     protected void Begin(Connection socket, int window)
     {
-        (Socket, FirstWindow, HasFailed, IsBroken) = (socket, StreamMemory.Window, false, false);
+        (Socket, InitialSendWindow, HasFailed, IsBroken) = (socket, StreamMemory.InitialWindow, false, false);
         (MustResizeTable, _settingsSentAt, _roundTrip) = (false, Microseconds, -1);
         _window.Begin(window);
         _controlFrames.Begin(loop.Now);
@@ -76,10 +79,10 @@ internal abstract class Http2Sender(EventLoop loop)
     /// </summary>
     protected void OnPayloadFrame() => _controlFrames.Earn(2);
 
-    /// <summary>Sends the header block that was written to <see cref="FrameOutput.NextHeaderBlock"/>.</summary>
+    /// <summary>Sends the header block that was written to <see cref="FrameWriter.GetHeaderBlockSpan"/>.</summary>
     public void WriteHeaders(Http2Stream stream, int length, bool isEnd)
     {
-        if (stream.IsUnbegun)
+        if (stream.IsHeadPending)
             OnWritingHead(stream);
         Output.AddHeaders(stream.Id, length, isEnd);
         MustResizeTable = false;
@@ -89,20 +92,23 @@ internal abstract class Http2Sender(EventLoop loop)
     /// <summary>The head of a request or response is about to be framed.</summary>
     protected abstract void OnWritingHead(Http2Stream stream);
 
-    /// <summary>It has nothing to do any more, once all is sent.</summary>
+    /// <summary>True if the connection can close once its output is sent.</summary>
     protected virtual bool IsDone => false;
 
-    /// <summary>More may soon follow what is written, and is to leave with it: sending costs as much as all else that is done for a small answer.</summary>
+    /// <summary>
+    /// True if more frames may follow soon and should be batched. For a small response, the send call costs as much as all other
+    /// processing.
+    /// </summary>
     public virtual bool ExpectsMore => false;
 
-    /// <summary>There is something to do: frames can be read again, or the connection has failed.</summary>
-    protected abstract void Rouse();
+    /// <summary>Notifies the owner that frames can be read again or that the connection has failed.</summary>
+    protected abstract void WakeOwner();
 
-    /// <summary>Begins our side of the connection.</summary>
-    protected void SaySettings(int window, params ReadOnlySpan<(Http2Setting Name, uint Value)> settings)
+    /// <summary>Writes the initial SETTINGS and WINDOW_UPDATE frames.</summary>
+    protected void WriteSettings(int window, params ReadOnlySpan<(Http2Setting Name, uint Value)> settings)
     {
         var length = 6 * settings.Length;
-        var frame = Output.Next(FrameHeader.Size + length);
+        var frame = Output.GetSpan(FrameHeader.Size + length);
         new FrameHeader(length, FrameType.Settings, FrameFlags.None, 0).Write(frame);
         for (var i = 0; i < settings.Length; i++)
         {
@@ -111,71 +117,71 @@ internal abstract class Http2Sender(EventLoop loop)
         }
 
         Output.Add(FrameHeader.Size + length);
-        Say(FrameType.WindowUpdate, 0, (uint)(window - StreamMemory.Window));
+        WriteFrame(FrameType.WindowUpdate, 0, (uint)(window - StreamMemory.InitialWindow));
     }
 
-    /// <summary>Sends a small frame, as <see cref="FrameOutput.Add(FrameType, int, uint, uint, int, FrameFlags)"/>.</summary>
-    public void Say(FrameType type, int stream, uint first = 0, uint second = 0, int length = 4, FrameFlags flags = FrameFlags.None)
+    /// <summary>Queues a small frame. See <see cref="FrameWriter.Add(FrameType, int, uint, uint, int, FrameFlags)"/>.</summary>
+    public void WriteFrame(FrameType type, int stream, uint first = 0, uint second = 0, int length = 4, FrameFlags flags = FrameFlags.None)
     {
         if (HasFailed)
             return;
         Output.Add(type, stream, first, second, length, flags);
-        FlushLater();
+        ScheduleFlush();
     }
 
-    /// <summary>Whether so many bytes fit into what will be sent next.</summary>
-    public bool HasRoom(int count)
+    /// <summary>Returns true if the bytes fit into the output buffer, flushing it first if necessary.</summary>
+    public bool TryMakeRoom(int count)
     {
-        if (Output.Room < count && !Output.IsEmpty)
+        if (Output.Available < count && !Output.IsEmpty)
             Send();
-        return Output.Room >= count || Output.IsEmpty;
+        return Output.Available >= count || Output.IsEmpty;
     }
 
-    /// <summary>Lets a stream send DATA.</summary>
-    /// <returns>Bytes that it may send now, in one frame.</returns>
-    public int Grant(Http2Stream stream, int most)
+    /// <summary>Reserves window and buffer space for a stream's DATA.</summary>
+    /// <returns>The bytes that the stream may send now, in one frame.</returns>
+    public int ReserveData(Http2Stream stream, int count)
     {
-        most = Math.Min(Math.Min(most, FrameHeader.LeastMaxLength), Math.Min(stream.Window, _window.Sendable));
-        if (most <= 0)
+        count = Math.Min(Math.Min(count, FrameHeader.DefaultMaxFrameSize), Math.Min(stream.SendWindow, _window.Sendable));
+        if (count <= 0)
             return 0;
-        HasRoom(FrameHeader.Size + most);
-        most = Math.Max(Math.Min(most, Output.Room - FrameHeader.Size), 0);
-        stream.Window -= most;
-        _window.Send(most);
-        if (most > 0)
+        TryMakeRoom(FrameHeader.Size + count);
+        count = Math.Max(Math.Min(count, Output.Available - FrameHeader.Size), 0);
+        stream.SendWindow -= count;
+        _window.Send(count);
+        if (count > 0)
             OnPayloadFrame();
-        return most;
+        return count;
     }
 
-    /// <summary>A stream has something to send that does not go now.</summary>
-    public void Await(Http2Stream stream) => Streams.Await(stream);
+    /// <summary>Queues a stream that has data but cannot send now.</summary>
+    public void EnqueueBlocked(Http2Stream stream) => Streams.EnqueueBlocked(stream);
 
-    /// <summary>Has all leave when the loop's turn ends, or soon after it.</summary>
-    public void FlushLater()
+    /// <summary>Schedules a flush for the end of the loop iteration, or shortly after.</summary>
+    public void ScheduleFlush()
     {
-        if (_isFlushing)
+        if (_isFlushScheduled)
             return;
-        _isFlushing = true;
-        loop.Streams.FlushLater(this);
+        _isFlushScheduled = true;
+        loop.Streams.ScheduleFlush(this);
     }
 
-    /// <summary>Sends what is to be sent.</summary>
+    /// <summary>Sends the pending frames.</summary>
     public void Flush()
     {
-        _isFlushing = false;
-        var wasCrowded = Output.IsCrowded;
+        _isFlushScheduled = false;
+        var wasBackedUp = Output.IsBackedUp;
         Send();
-        if (HasFailed || (wasCrowded && !Output.IsCrowded) || (IsDone && Output.IsEmpty))
-            Rouse();
+        if (HasFailed || (wasBackedUp && !Output.IsBackedUp) || (IsDone && Output.IsEmpty))
+            WakeOwner();
         if (Output.IsEmpty)
             WakeWaiting();
     }
 
-    /// <summary>Has those go on that wait for room or window, the first one first, while there is some.</summary>
+    /// <summary>Wakes blocked streams in FIFO order while there is buffer space.</summary>
     protected void WakeWaiting()
     {
-        for (var left = Streams.Waiting; left > 0 && !HasFailed && Output.Room > FrameHeader.LeastMaxLength / 2; left--)
-            Streams.NextWaiting()?.Wake();
+        for (var left = Streams.BlockedCount; left > 0 && !HasFailed && Output.Available > FrameHeader.DefaultMaxFrameSize / 2; left--)
+            Streams.DequeueBlocked()?.Wake();
     }
 
     protected void Send()

@@ -4,67 +4,67 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Proxy.Http2;
 
-/// <summary>Who speaks through a stream.</summary>
-internal interface IStreamUser
+/// <summary>The reader and writer of a stream.</summary>
+internal interface IStreamOwner
 {
-    /// <summary>Something happened on the stream, in the words of epoll.</summary>
-    void OnStream(EpollEvents events);
+    /// <summary>Reports an event on the stream, expressed as epoll flags.</summary>
+    void OnStreamEvent(EpollEvents events);
 }
 
 /// <summary>
-/// One stream of an HTTP/2 connection. A <see cref="Connection"/> runs over it as over a socket, and its user reads and writes HTTP/1. The object serves
-/// one stream after another. Used by the loop's thread.
+/// One stream of an HTTP/2 connection. A <see cref="Connection"/> uses it like a socket, and its owner reads and writes HTTP/1. Reused for
+/// successive streams. Used only on the loop's thread.
 /// </summary>
-internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
+internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner)
 {
     private StreamInput _input = new(memory);
     private StreamOutput _output;
-    private long _expected;         // bytes of the body that are still to come; negative: nobody has told
+    private long _remainingBody;         // negative if the body length is unknown
     private ReceiveWindow _window = new(memory.Budget);
     private bool _isDetached;       // from a connection that has ended
     private bool _isReset;
-    private bool _isStalled;        // waits for window of its own
+    private bool _isStalled;        // waiting for its own send window
 
-    public Http2Connection Carrier { get; private set; } = null!;
+    public Http2Connection Parent { get; private set; } = null!;
 
-    /// <summary>0: it is closed.</summary>
+    /// <summary>The stream ID; 0 if the stream is closed.</summary>
     public int Id { get; private set; }
 
-    /// <summary>Bytes that the peer lets us send; negative after it has taken some back.</summary>
-    public int Window { get; set; }
+    /// <summary>The remaining send window. Negative after the peer has reduced it.</summary>
+    public int SendWindow { get; set; }
 
-    /// <summary>When it began, by the loop's clock.</summary>
-    public long Opened { get; private set; }
+    /// <summary>The loop time at which the stream was opened.</summary>
+    public long OpenedAt { get; private set; }
 
-    // For the table that it stands in, and the queue of those that wait there.
-    public int Place { get; set; }
-    public LinkedListNode<Http2Stream> Turn => field ??= new LinkedListNode<Http2Stream>(this);
+    // Used by the connection's stream table and its queue of blocked streams.
+    public int TableIndex { get; set; }
+    public LinkedListNode<Http2Stream> WaitNode => field ??= new LinkedListNode<Http2Stream>(this);
 
-    /// <summary>The head has been received that is not an interim one.</summary>
+    /// <summary>True once the final, non-interim head has been received.</summary>
     public bool HasHead { get; private set; }
 
-    /// <summary>The peer has not looked at the request.</summary>
+    /// <summary>True if the peer has not processed the request.</summary>
     public bool WasRefused { get; private set; }
 
-    /// <summary>With a request for a WebSocket: as <see cref="WebSocketProof"/>.</summary>
-    public byte[]? Proof { get; set; }
+    /// <summary>For a WebSocket request, the accept value. See <see cref="WebSocketAcceptKey"/>.</summary>
+    public byte[]? WebSocketAccept { get; set; }
 
-    /// <summary>The request is for a WebSocket, which the server does not take: it has not been sent.</summary>
-    public bool IsDenied => _output.IsDenied;
+    /// <summary>True if a WebSocket request was not sent because the server does not support it.</summary>
+    public bool IsWebSocketDenied => _output.IsWebSocketDenied;
 
-    /// <summary>What has been written is a request by HEAD.</summary>
-    public bool AsksHead => _output.AsksHead;
+    /// <summary>True if the request written to this stream is a HEAD request.</summary>
+    public bool IsHeadRequest => _output.IsHeadRequest;
 
-    /// <summary>A read would yield something.</summary>
+    /// <summary>True if a read would return data, end of stream or an error.</summary>
     public bool IsReadable => _isReset || _input.IsReadable;
 
-    /// <summary>The peer has said that it will send no more.</summary>
+    /// <summary>True once the peer has sent END_STREAM.</summary>
     public bool HasEnded => _input.IsEnded;
 
     /// <summary>Nothing has been written yet, apart from interim responses.</summary>
-    public bool IsUnbegun => _output.IsUnbegun;
+    public bool IsHeadPending => _output.IsHeadPending;
 
-    /// <summary>Either side has reset the stream. It stays open until its user has noticed.</summary>
+    /// <summary>True if either side has reset the stream. It stays open until its owner closes it.</summary>
     public bool IsReset => _isReset;
 
     /// <summary>The stream was reset before the peer had sent its whole message.</summary>
@@ -76,45 +76,45 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
     /// </summary>
     public Http2Stream? Source { get; set; }
 
-    /// <summary>As <see cref="StreamInput.Trailers"/>.</summary>
+    /// <summary>See <see cref="StreamInput.Trailers"/>.</summary>
     public ReadOnlySpan<byte> Trailers => _input.Trailers;
 
     /// <summary>The whole body has been written, and <see cref="Source"/> has not ended yet.</summary>
     public bool AwaitsSource => !_isReset && _output.AwaitsSource;
 
-    /// <summary>Begins a stream. Its connection must be attached to it.</summary>
-    /// <param name="speech">What will be written.</param>
-    public void Open(Http2Connection carrier, int id, StreamSpeech speech)
+    /// <summary>Opens the stream. The owner's connection object must be attached to it.</summary>
+    /// <param name="kind">The kind of message that will be written.</param>
+    public void Open(Http2Connection parent, int id, OutgoingMessageKind kind)
     {
-        (Carrier, Id, Window, Opened, _expected) = (carrier, id, carrier.FirstWindow, carrier.Socket.Loop.Now, -1);
-        (_isDetached, _isReset, _isStalled, HasHead, WasRefused, Proof, Source) = (false, false, false, false, false, null, null);
+        (Parent, Id, SendWindow, OpenedAt, _remainingBody) = (parent, id, parent.InitialSendWindow, parent.Socket.Loop.Now, -1);
+        (_isDetached, _isReset, _isStalled, HasHead, WasRefused, WebSocketAccept, Source) = (false, false, false, false, false, null, null);
         _window.Begin(Http2Sender.Microseconds);
         _input.Begin();
-        _output.Begin(speech);
-        carrier.Add(this);
+        _output.Begin(kind);
+        parent.Add(this);
     }
 
     /// <summary>Changes the ID of a request that has not been sent yet.</summary>
     public void Renumber(int id) => Id = id;
 
-    /// <summary>Hands a head to the user.</summary>
-    /// <param name="head">Has been written to the loop's text.</param>
-    /// <param name="isInterim">Another one follows.</param>
-    /// <returns>What is wrong with it.</returns>
-    public Http2Error ReceiveHead(FieldText head, bool isEnd, bool isInterim = false)
+    /// <summary>Delivers a head to the owner.</summary>
+    /// <param name="head">The head, already written to the loop's text buffer.</param>
+    /// <param name="isInterim">True if another head follows.</param>
+    /// <returns>The stream error, if any.</returns>
+    public Http2Error ReceiveHead(Http1HeadWriter head, bool isEnd, bool isInterim = false)
     {
         if (!_input.HasRoomForHead(head.Length))
             return Http2Error.EnhanceYourCalm;
-        (HasHead, _expected) = (!isInterim, isEnd ? -1 : head.ContentLength);
+        (HasHead, _remainingBody) = (!isInterim, isEnd ? -1 : head.ContentLength);
         _input.AddHead(memory.Text, head.Length, head.IsChunked, isEnd);
-        Tell(EpollEvents.In);
+        Notify(EpollEvents.In);
         return Http2Error.None;
     }
 
-    /// <summary>Hands a part of the body to the user.</summary>
-    /// <param name="bytes">Good until this returns.</param>
-    /// <param name="isEnd">Nothing follows.</param>
-    /// <returns>What is wrong with it.</returns>
+    /// <summary>Delivers body data to the owner.</summary>
+    /// <param name="bytes">Valid only during the call.</param>
+    /// <param name="isEnd">True if the data ends the stream.</param>
+    /// <returns>The stream error, if any.</returns>
     public Http2Error ReceiveData(byte* bytes, int count, bool isEnd)
     {
         if (_input.IsEnded)
@@ -122,76 +122,79 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
         // RFC 9113 section 8.1: DATA follows the final head.
         if (!HasHead)
             return Http2Error.Protocol;
-        if (_expected >= 0 && ((_expected -= count) < 0 || (isEnd && _expected > 0)))
+        if (_remainingBody >= 0 && ((_remainingBody -= count) < 0 || (isEnd && _remainingBody > 0)))
             return Http2Error.Protocol;
         _input.AddData(bytes, count, isEnd);
-        Carrier.CountUnread(count);
+        Parent.CountUnread(count);
         if (count > 0 || isEnd)
-            Tell(EpollEvents.In);
+            Notify(EpollEvents.In);
         return Http2Error.None;
     }
 
-    /// <summary>Hands the fields behind the body to the user, with which it ends.</summary>
+    /// <summary>Delivers the trailers to the owner, which ends the message.</summary>
     public Http2Error ReceiveTrailers(byte* text, int count)
     {
         if (_input.IsEnded)
             return Http2Error.StreamClosed;
-        if (_expected > 0)
+        if (_remainingBody > 0)
             return Http2Error.Protocol;
         _input.AddTrailers(text, count);
-        Tell(EpollEvents.In);
+        Notify(EpollEvents.In);
         return Http2Error.None;
     }
 
-    /// <summary>Takes window from the peer for what it has sent, padding included; false: it had none left.</summary>
-    public bool TakeWindow(int count) => _window.TryReceive(count);
+    /// <summary>Deducts received bytes, including padding, from the receive window. Returns false if the peer exceeded it.</summary>
+    public bool TryConsumeWindow(int count) => _window.TryReceive(count);
 
-    /// <summary>Gives the peer window for bytes that nobody holds any more.</summary>
-    public void GiveWindow(int count)
+    /// <summary>Returns receive window to the peer for bytes that are no longer buffered.</summary>
+    public void ReleaseWindow(int count)
     {
-        // Few updates, and none that the peer has to wait for.
+        // Updates are batched, but sent early enough that the peer does not have to wait.
         if (_input.IsEnded || !_window.Consume(count))
             return;
         var (now, before) = (Http2Sender.Microseconds, _window.Extra);
-        var increment = _window.Update(now, Carrier.RoundTrip(now), _input.Waiting, Carrier.MaxWindowGrowth);
-        Carrier.OnWindowResized(_window.Extra - before);
+        var increment = _window.Update(now, Parent.RoundTrip(now), _input.UnreadBody, Parent.MaxWindowGrowth);
+        Parent.OnWindowResized(_window.Extra - before);
         if (increment > 0)
-            Carrier.Say(FrameType.WindowUpdate, Id, (uint)increment);
+            Parent.WriteFrame(FrameType.WindowUpdate, Id, (uint)increment);
     }
 
-    /// <summary>The peer, or the end of the connection, has ended the stream before its time.</summary>
-    public void Break()
+    /// <summary>Handles a premature end of the stream, caused by the peer or by the end of the connection.</summary>
+    public void OnAborted()
     {
         _isReset = true;
-        Tell(EpollEvents.In | EpollEvents.Error | EpollEvents.HangUp);
+        Notify(EpollEvents.In | EpollEvents.Error | EpollEvents.HangUp);
     }
 
-    /// <summary>The peer has ended the stream without having looked at it.</summary>
-    public void Refuse()
+    /// <summary>Handles a stream that the peer ended without processing it.</summary>
+    public void OnRefused()
     {
         WasRefused = true;
-        Break();
+        OnAborted();
     }
 
-    /// <summary>The peer has said all, and hears no more.</summary>
-    public void Silence()
+    /// <summary>
+    /// Handles RST_STREAM after a complete response (RFC 9113 section 8.1). The response stays readable; the rest of the request is not
+    /// sent.
+    /// </summary>
+    public void OnResetAfterResponse()
     {
         _isReset = true;
-        Tell(EpollEvents.In | EpollEvents.ReadHangUp);
+        Notify(EpollEvents.In | EpollEvents.ReadHangUp);
     }
 
     /// <summary>The connection ends after the peer's whole message has arrived. A slow reader still gets the rest of it.</summary>
     public void Detach()
     {
-        LeaveCarrier();
-        Silence();
+        LeaveParent();
+        OnResetAfterResponse();
     }
 
     /// <summary>Resets a request that no server has processed, so that the client may send it again (RFC 9113 section 8.7).</summary>
     public void ResetAsRefused()
     {
         if (!_isReset)
-            Carrier.Reset(Id, Http2Error.RefusedStream);
+            Parent.SendReset(Id, Http2Error.RefusedStream);
         _isReset = true;
     }
 
@@ -199,99 +202,99 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamUser user)
     public void RelayEnd()
     {
         if (AwaitsSource && _output.TryRelayEnd(this))
-            Carrier.FlushLater();
+            Parent.ScheduleFlush();
     }
 
-    /// <summary>There is something to send that does not go now.</summary>
-    public void Await()
+    /// <summary>Waits for window or buffer space, after a write that would block.</summary>
+    public void WaitForWritable()
     {
-        _isStalled = Window <= 0 && !_output.IsUnbegun;
+        _isStalled = SendWindow <= 0 && !_output.IsHeadPending;
         if (!_isStalled && !_isReset)
-            Carrier.Await(this);
+            Parent.EnqueueBlocked(this);
     }
 
-    /// <summary>Changes what the peer lets us send; false: that is more than there can be.</summary>
-    public bool Widen(int more)
+    /// <summary>Adjusts the send window. Returns false if it would overflow.</summary>
+    public bool TryIncreaseWindow(int increment)
     {
-        if (more > 0 && Window > int.MaxValue - more)
+        if (increment > 0 && SendWindow > int.MaxValue - increment)
             return false;
-        Window += more;
-        if (_isStalled && Window > 0)
-            Await();
+        SendWindow += increment;
+        if (_isStalled && SendWindow > 0)
+            WaitForWritable();
         return true;
     }
 
-    /// <summary>There may be room to write.</summary>
-    public void Wake() => Tell(EpollEvents.Out);
+    /// <summary>Notifies the owner that the stream may be writable.</summary>
+    public void Wake() => Notify(EpollEvents.Out);
 
-    /// <summary>As <see cref="Connection.Receive"/>.</summary>
+    /// <summary>See <see cref="Connection.Receive"/>.</summary>
     public int Receive(byte* buffer, int size)
     {
-        if ((_isReset || IsDenied) && !_input.IsEnded)
+        if ((_isReset || IsWebSocketDenied) && !_input.IsEnded)
             return Fail(Errno.ConnectionReset);
-        var got = _input.Read(buffer, size, out var consumed);
+        var received = _input.Read(buffer, size, out var consumed);
         if (consumed > 0 && !_isDetached)
         {
-            GiveWindow(consumed);
-            Carrier.CountUnread(-consumed);
+            ReleaseWindow(consumed);
+            Parent.CountUnread(-consumed);
         }
 
-        return got > 0 || _input.IsEnded ? got : Fail(Errno.Again);
+        return received > 0 || _input.IsEnded ? received : Fail(Errno.Again);
     }
 
-    /// <summary>As <see cref="Connection.Send"/>.</summary>
+    /// <summary>See <see cref="Connection.Send"/>.</summary>
     public int Send(byte* bytes, int count, bool isLast)
     {
         var taken = _isReset ? 0 : _output.Write(this, new ReadOnlySpan<byte>(bytes, count), isLast);
         if (taken > 0)
-            Carrier.FlushLater();
+            Parent.ScheduleFlush();
         return _isReset || _output.IsBroken ? Fail(Errno.ConnectionReset) : taken > 0 ? taken : Fail(Errno.Again);
     }
 
-    /// <summary>Says that no more will be sent.</summary>
-    public void EndSending()
+    /// <summary>Ends the outgoing message.</summary>
+    public void ShutdownSend()
     {
-        if (_isReset || _output.IsOver || !_output.End(this))
+        if (_isReset || _output.IsEnded || !_output.TryEnd(this))
             return;
-        Carrier.FlushLater();
+        Parent.ScheduleFlush();
     }
 
-    /// <summary>The user needs it no more.</summary>
-    /// <param name="abort">What was sent is not all.</param>
+    /// <summary>Closes the stream on behalf of its owner.</summary>
+    /// <param name="abort">True if the outgoing message is incomplete.</param>
     public void Close(bool abort)
     {
         if (Id == 0)
             return;
         if (!abort)
-            EndSending();
+            ShutdownSend();
         if (!_isDetached)
         {
-            // Where the length was told, a frame that only says that this was the end may still come.
-            if (_output.IsOver && !_input.IsEnded && _expected == 0)
-                Carrier.Forget(Id);
-            else if (!_isReset && !_output.IsUnheard && !(_output.IsOver && _input.IsEnded))
-                Carrier.Reset(Id, _output.ResetCode(abort));
-            LeaveCarrier();
+            // After a body of known length, an empty END_STREAM frame may still arrive.
+            if (_output.IsEnded && !_input.IsEnded && _remainingBody == 0)
+                Parent.RememberClosed(Id);
+            else if (!_isReset && !_output.IsUnknownToPeer && !(_output.IsEnded && _input.IsEnded))
+                Parent.SendReset(Id, _output.ResetCode(abort));
+            LeaveParent();
         }
 
-        _input.Drop();
+        _input.Clear();
         _window.End();
         (Id, Source) = (0, null);
     }
 
-    private void LeaveCarrier()
+    private void LeaveParent()
     {
         _isDetached = true;
-        Carrier.OnWindowResized(-_window.Extra);
-        Carrier.CountUnread(-_input.Waiting);
-        Carrier.Remove(this);
+        Parent.OnWindowResized(-_window.Extra);
+        Parent.CountUnread(-_input.UnreadBody);
+        Parent.Remove(this);
     }
 
-    private void Tell(EpollEvents events)
+    private void Notify(EpollEvents events)
     {
-        user.OnStream(events);
+        owner.OnStreamEvent(events);
         if (Id != 0)
-            _input.Keep();
+            _input.CopyBorrowed();
     }
 
     private static int Fail(int error)

@@ -7,7 +7,7 @@ namespace HaActors.Net.Proxy.Http2;
 /// <param name="Error">The error code of the GOAWAY frame.</param>
 /// <param name="Offence">The counter that it increments.</param>
 internal sealed record Http2Violation(
-    string Description, Http2Error Error = Http2Error.Protocol, Http2Offence Offence = Http2Offence.Protocol)
+    string Description, Http2Error Error = Http2Error.Protocol, Http2Abuse Offence = Http2Abuse.Protocol)
 {
     public static readonly Http2Violation InvalidPreface = new("the connection preface is invalid");
     public static readonly Http2Violation MissingSettings = new("the first frame is not SETTINGS");
@@ -30,19 +30,19 @@ internal sealed record Http2Violation(
     public static readonly Http2Violation WindowOverflow = new("a flow-control window would exceed 2^31-1 bytes", Http2Error.FlowControl);
     public static readonly Http2Violation ZeroWindowUpdate = new("WINDOW_UPDATE has an increment of 0");
     public static readonly Http2Violation HeaderBlockTooLarge =
-        new("a header block is larger than 128 kB", Http2Error.EnhanceYourCalm, Http2Offence.EndlessFields);
+        new("a header block is larger than 128 kB", Http2Error.EnhanceYourCalm, Http2Abuse.EndlessFields);
     public static readonly Http2Violation ContinuationFlood =
-        new("a header block is split into too many small CONTINUATION frames", Http2Error.EnhanceYourCalm, Http2Offence.EndlessFields);
+        new("a header block is split into too many small CONTINUATION frames", Http2Error.EnhanceYourCalm, Http2Abuse.EndlessFields);
     public static readonly Http2Violation StrayHeaderFlood =
-        new("too many header blocks for closed streams", Http2Error.EnhanceYourCalm, Http2Offence.EndlessFields);
+        new("too many header blocks for closed streams", Http2Error.EnhanceYourCalm, Http2Abuse.EndlessFields);
     public static readonly Http2Violation PingFlood =
-        new("too many PING frames without other traffic", Http2Error.EnhanceYourCalm, Http2Offence.Questions);
+        new("too many PING frames without other traffic", Http2Error.EnhanceYourCalm, Http2Abuse.Questions);
     public static readonly Http2Violation SettingsFlood =
-        new("too many SETTINGS frames without other traffic", Http2Error.EnhanceYourCalm, Http2Offence.Questions);
+        new("too many SETTINGS frames without other traffic", Http2Error.EnhanceYourCalm, Http2Abuse.Questions);
     public static readonly Http2Violation EmptyFrameFlood =
-        new("too many empty DATA frames", Http2Error.EnhanceYourCalm, Http2Offence.EmptyFrames);
+        new("too many empty DATA frames", Http2Error.EnhanceYourCalm, Http2Abuse.EmptyFrames);
     public static readonly Http2Violation RapidReset =
-        new("too many requests were cancelled before their response", Http2Error.EnhanceYourCalm, Http2Offence.Resets);
+        new("too many requests were cancelled before their response", Http2Error.EnhanceYourCalm, Http2Abuse.Resets);
     public static readonly Http2Violation StreamErrorFlood =
-        new("too many streams were malformed or refused", Http2Error.EnhanceYourCalm, Http2Offence.Resets);
+        new("too many streams were malformed or refused", Http2Error.EnhanceYourCalm, Http2Abuse.Resets);
 }

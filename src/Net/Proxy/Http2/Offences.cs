@@ -1,20 +1,20 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>Why the proxy ended a client's connection of HTTP/2.</summary>
-public enum Http2Offence
+/// <summary>The reason why the proxy closed a client's HTTP/2 connection.</summary>
+public enum Http2Abuse
 {
-    /// <summary>It broke the rules of RFC 9113.</summary>
+    /// <summary>The client violated RFC 9113.</summary>
     Protocol,
 
-    /// <summary>It began requests only to take them back, or had the proxy do so, again and again.</summary>
+    /// <summary>The client repeatedly reset its requests or provoked resets by the proxy.</summary>
     Resets,
 
-    /// <summary>It sent one SETTINGS or PING frame after another, which all have to be answered.</summary>
+    /// <summary>The client sent a flood of SETTINGS or PING frames, each of which requires an acknowledgement.</summary>
     Questions,
 
-    /// <summary>It sent one frame after another that says nothing.</summary>
+    /// <summary>The client sent a flood of empty frames.</summary>
     EmptyFrames,
 
-    /// <summary>It sent a list of fields without end.</summary>
+    /// <summary>The client sent an endless header block.</summary>
     EndlessFields,
 }

@@ -22,9 +22,9 @@ internal struct ReceiveWindow(MemoryBudget budget)
     /// <summary>Bytes beyond the initial size. They are reserved in the budget.</summary>
     public int Extra { get; private set; }
 
-    private readonly int Size => StreamMemory.Window + Extra;
+    private readonly int Size => StreamMemory.InitialWindow + Extra;
 
-    public void Begin(long now) => (_available, _consumed, _updatedAt) = (StreamMemory.Window, 0, now);
+    public void Begin(long now) => (_available, _consumed, _updatedAt) = (StreamMemory.InitialWindow, 0, now);
 
     /// <returns>False if the peer has exceeded the window.</returns>
     public bool TryReceive(int count) => (_available -= count) >= 0;
@@ -43,7 +43,7 @@ internal struct ReceiveWindow(MemoryBudget budget)
         var wanted = unread > size / 4 || elapsed > ShrinkAbove * roundTrip ? 0
             : elapsed < GrowBelow * roundTrip ? Math.Min(size * GrowthFactor, MaxSize)
             : size;
-        var extra = Math.Clamp(wanted - StreamMemory.Window, 0, budget.FairShare(Extra));
+        var extra = Math.Clamp(wanted - StreamMemory.InitialWindow, 0, budget.FairShare(Extra));
         // A window cannot be taken back. It shrinks by withholding what was consumed.
         var change = (int)Math.Clamp(extra - Extra, -(size / 2), maxGrowth);
         if (change < 0)

@@ -4,13 +4,13 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>
-/// What the HTTP/2 connections of a loop share: where frames are received, where heads become text, and blocks for what streams have not read yet.
-/// Outside of the garbage collector's heap. Used by one thread.
+/// Unmanaged memory that a loop's HTTP/2 connections share: the receive buffer, the buffer for converted heads, and pools for unread stream
+/// data. Used by one thread.
 /// </summary>
 internal sealed unsafe class StreamMemory(MemoryBudget budget) : IDisposable
 {
     /// <summary>The flow-control window that every stream begins with, RFC 9113 section 6.9.2.</summary>
-    public const int Window = 65_535;
+    public const int InitialWindow = 65_535;
 
     /// <summary>Holds a header block, trailers, or received frames that cannot be processed yet.</summary>
     public const int BlockSize = 128 * 1024;
@@ -18,24 +18,24 @@ internal sealed unsafe class StreamMemory(MemoryBudget budget) : IDisposable
     /// <summary>The unit of memory for the unread bytes of a stream.</summary>
     public const int SegmentSize = 16 * 1024;
 
-    /// <summary>Most bytes of one read; several frames fit, and so does what was read as HTTP/1.</summary>
+    /// <summary>The maximum size of one read. It holds several frames, or the bytes first read as HTTP/1.</summary>
     public const int InputSize = 64 * 1024;
 
-    /// <summary>Room for a head, and for what it grows by as text.</summary>
-    public const int TextSize = NodeSettings.MostBufferSize + (4 * 1024);
+    /// <summary>Space for a head, including its growth when converted to text.</summary>
+    public const int TextSize = NodeSettings.MaxBufferSize + (4 * 1024);
 
-    private const int KeptBlocks = 64;
-    private const int KeptSegments = 256;
+    private const int MaxPooledBlocks = 64;
+    private const int MaxPooledSegments = 256;
 
-    private readonly Stack<nint> _blocks = new(KeptBlocks);
-    private readonly Stack<nint> _segments = new(KeptSegments);
+    private readonly Stack<nint> _blocks = new(MaxPooledBlocks);
+    private readonly Stack<nint> _segments = new(MaxPooledSegments);
 
     public MemoryBudget Budget => budget;
 
-    /// <summary>Where every read goes first.</summary>
+    /// <summary>The buffer that receives every read.</summary>
     public byte* Input { get; private set; } = (byte*)NativeMemory.Alloc(InputSize);
 
-    /// <summary>Where a head is written for its reader.</summary>
+    /// <summary>The buffer for a head converted to HTTP/1 text.</summary>
     public byte* Text { get; private set; } = (byte*)NativeMemory.Alloc(TextSize);
 
     /// <summary>Blocks that connections hold now.</summary>
@@ -56,7 +56,7 @@ internal sealed unsafe class StreamMemory(MemoryBudget budget) : IDisposable
     public void ReturnSegment(byte* segment)
     {
         HeldSegments--;
-        if (_segments.Count < KeptSegments)
+        if (_segments.Count < MaxPooledSegments)
             _segments.Push((nint)segment);
         else
             NativeMemory.Free(segment);
@@ -71,7 +71,7 @@ internal sealed unsafe class StreamMemory(MemoryBudget budget) : IDisposable
     public void Return(byte* block)
     {
         HeldBlocks--;
-        if (_blocks.Count < KeptBlocks)
+        if (_blocks.Count < MaxPooledBlocks)
             _blocks.Push((nint)block);
         else
             NativeMemory.Free(block);

@@ -3,29 +3,29 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Proxy.Http2;
 
-/// <summary>What is sent in a stream.</summary>
-internal enum StreamSpeech : byte
+/// <summary>The kind of message sent on a stream.</summary>
+internal enum OutgoingMessageKind : byte
 {
     Request,
     Answer,
 
-    /// <summary>To HEAD, which has no body whatever it says.</summary>
+    /// <summary>A response to HEAD, which has no body regardless of its headers.</summary>
     AnswerToHead,
 }
 
 /// <summary>
-/// Turns what a session writes as HTTP/1 into the frames of one stream: heads, the body without its chunks, trailers. Sizes of chunks, and what stands
-/// between them, always come as a whole, as the proxy itself writes them. Used by the loop's thread.
+/// Converts the HTTP/1 text that a session writes into the frames of one stream: heads, the dechunked body and trailers. Chunk sizes and
+/// delimiters are never split across writes, because the proxy generates them. Used only on the loop's thread.
 /// </summary>
 internal struct StreamOutput
 {
-    // What a head usually grows by where it becomes fields: two bytes for each of a hundred long ones.
-    private const int Growth = 256;
+    // The typical growth of a head when encoded: two bytes for each of a hundred long fields.
+    private const int TypicalGrowth = 256;
 
-    // What it can grow by at worst, with pseudo-headers and the fields that rules add.
+    // The worst-case growth, including pseudo-headers and fields added by rules.
     private const int MaxGrowth = 2048;
 
-    private enum Part : byte
+    private enum WriteState : byte
     {
         Head,
         Data,
@@ -36,80 +36,80 @@ internal struct StreamOutput
         Over,
     }
 
-    private Part _part;
+    private WriteState _state;
     private BodyKind _kind;
-    private StreamSpeech _speech;
-    private long _left;         // of the body or the chunk
+    private OutgoingMessageKind _messageKind;
+    private long _remaining;         // of the body or the chunk
 
     /// <summary>The end of the stream has been written.</summary>
-    public readonly bool IsOver => _part == Part.Over;
+    public readonly bool IsEnded => _state == WriteState.Over;
 
-    /// <summary>As <see cref="Http2Stream.AwaitsSource"/>.</summary>
-    public readonly bool AwaitsSource => _part == Part.SourceEnd;
+    /// <summary>See <see cref="Http2Stream.AwaitsSource"/>.</summary>
+    public readonly bool AwaitsSource => _state == WriteState.SourceEnd;
 
-    /// <summary>Nothing has been written but interim answers.</summary>
-    public readonly bool IsUnbegun => _part == Part.Head;
+    /// <summary>True if nothing but interim responses has been written.</summary>
+    public readonly bool IsHeadPending => _state == WriteState.Head;
 
-    /// <summary>The peer has heard nothing of the stream, which is one of ours.</summary>
-    public readonly bool IsUnheard => IsUnbegun && _speech == StreamSpeech.Request;
+    /// <summary>True if the proxy opened the stream and has not sent anything on it yet.</summary>
+    public readonly bool IsUnknownToPeer => IsHeadPending && _messageKind == OutgoingMessageKind.Request;
 
-    /// <summary>The text is not what it has to be.</summary>
+    /// <summary>True if the HTTP/1 text could not be converted.</summary>
     public bool IsBroken { get; private set; }
 
-    /// <summary>It asks for a WebSocket, which the server does not take.</summary>
-    public bool IsDenied { get; private set; }
+    /// <summary>True for a WebSocket request that the server does not support.</summary>
+    public bool IsWebSocketDenied { get; private set; }
 
-    /// <summary>What has been written is a request by HEAD.</summary>
-    public bool AsksHead { get; private set; }
+    /// <summary>True if the request written is a HEAD request.</summary>
+    public bool IsHeadRequest { get; private set; }
 
-    public void Begin(StreamSpeech speech) => (_part, _speech, IsBroken, IsDenied, AsksHead) = (Part.Head, speech, false, false, false);
+    public void Begin(OutgoingMessageKind messageKind) => (_state, _messageKind, IsBroken, IsWebSocketDenied, IsHeadRequest) = (WriteState.Head, messageKind, false, false, false);
 
-    /// <summary>Writes what there is room and window for.</summary>
-    /// <param name="isLast">The end follows, if this is all taken.</param>
-    /// <returns>Bytes taken.</returns>
+    /// <summary>Writes as much as buffer space and window allow.</summary>
+    /// <param name="isLast">True if the stream ends once all of this text is consumed.</param>
+    /// <returns>The bytes consumed.</returns>
     public int Write(Http2Stream stream, ReadOnlySpan<byte> text, bool isLast)
     {
-        var taken = 0;
-        while (taken < text.Length && !IsBroken)
+        var consumed = 0;
+        while (consumed < text.Length && !IsBroken)
         {
-            var rest = text[taken..];
-            var step = _part switch
+            var rest = text[consumed..];
+            var step = _state switch
             {
-                Part.Head => WriteHead(stream, rest, isLast),
-                Part.Data => WriteData(stream, rest, isLast),
-                Part.ChunkSize => ReadSize(rest),
-                Part.ChunkEnd => EndChunk(rest),
-                Part.Trailers => WriteTrailers(stream, rest),
-                // Nobody asked for a body.
+                WriteState.Head => WriteHead(stream, rest, isLast),
+                WriteState.Data => WriteData(stream, rest, isLast),
+                WriteState.ChunkSize => ReadSize(rest),
+                WriteState.ChunkEnd => EndChunk(rest),
+                WriteState.Trailers => WriteTrailers(stream, rest),
+                // Discard body bytes when no body is expected.
                 _ => rest.Length,
             };
             if (step == 0)
                 break;
-            taken += step;
+            consumed += step;
         }
 
-        return taken;
+        return consumed;
     }
 
-    /// <summary>The end follows without having been told before; false: it comes too early.</summary>
-    public bool End(Http2Stream stream)
+    /// <summary>Ends a close-delimited body. Returns false if the message is incomplete.</summary>
+    public bool TryEnd(Http2Stream stream)
     {
-        if (_part == Part.Data && _kind == BodyKind.UntilClose)
+        if (_state == WriteState.Data && _kind == BodyKind.UntilClose)
         {
-            stream.Carrier.Output.Add(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
-            _part = Part.Over;
+            stream.Parent.Output.Add(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
+            _state = WriteState.Over;
         }
 
-        return IsOver;
+        return IsEnded;
     }
 
     /// <summary>The error code for closing the stream before both sides have ended it.</summary>
-    /// <param name="abort">What was sent is not all.</param>
+    /// <param name="abort">True if the outgoing message is incomplete.</param>
     public readonly Http2Error ResetCode(bool abort) =>
-        _speech == StreamSpeech.Request ? Http2Error.Cancel
+        _messageKind == OutgoingMessageKind.Request ? Http2Error.Cancel
         // RFC 9113 section 8.1: a client that has the whole response need not finish its request.
-        : IsOver ? Http2Error.None
-        : abort && !IsUnbegun ? Http2Error.Internal : Http2Error.Cancel;
+        : IsEnded ? Http2Error.None
+        : abort && !IsHeadPending ? Http2Error.Internal : Http2Error.Cancel;
 
     /// <summary>Writes the trailers or the end of the source stream. Needs no window and does not wait for room.</summary>
     /// <returns>False if the source has not ended yet.</returns>
@@ -133,102 +133,102 @@ internal struct StreamOutput
             return 0;
         }
 
-        if (!stream.Carrier.HasRoom(FrameHeader.Size + length + Growth))
+        if (!stream.Parent.TryMakeRoom(FrameHeader.Size + length + TypicalGrowth))
             return 0;
-        var room = stream.Carrier.Output.NextHeaderBlock(length + MaxGrowth);
-        var block = new HeadBlock(room, stream.Carrier.Fields, stream.Carrier.MustResizeTable);
-        var isSecure = stream.Carrier.Socket.IsSecure;
-        var status = _speech == StreamSpeech.Request ? block.AddRequest(text[..length], isSecure) : block.AddAnswer(text[..length]);
-        if (block.AsksWebSocket)
+        var room = stream.Parent.Output.GetHeaderBlockSpan(length + MaxGrowth);
+        var block = new HeaderBlockEncoder(room, stream.Parent.FieldCache, stream.Parent.MustResizeTable);
+        var isSecure = stream.Parent.Socket.IsSecure;
+        var status = _messageKind == OutgoingMessageKind.Request ? block.AddRequest(text[..length], isSecure) : block.AddResponse(text[..length]);
+        if (block.RequestsWebSocket)
         {
-            if (stream.Carrier.TakesWebSockets is not { } isTaken)
+            if (stream.Parent.SupportsWebSockets is not { } isSupported)
                 return 0;
-            IsDenied = !isTaken;
-            block = new HeadBlock(room, stream.Carrier.Fields, stream.Carrier.MustResizeTable);
+            IsWebSocketDenied = !isSupported;
+            block = new HeaderBlockEncoder(room, stream.Parent.FieldCache, stream.Parent.MustResizeTable);
             block.AddRequest(text[..length], isSecure, isWebSocket: true);
-            stream.Proof = WebSocketProof.Of(block.WebSocketKey);
+            stream.WebSocketAccept = WebSocketAcceptKey.Of(block.WebSocketKey);
         }
 
-        if (block.Overflowed || IsDenied)
+        if (block.Overflowed || IsWebSocketDenied)
         {
             IsBroken = true;
             return 0;
         }
 
-        AsksHead = _speech == StreamSpeech.Request && text.StartsWith("HEAD "u8);
-        var next = Part.Head;
+        IsHeadRequest = _messageKind == OutgoingMessageKind.Request && text.StartsWith("HEAD "u8);
+        var next = WriteState.Head;
         if (status is 0 or 101 or >= 200)
         {
-            var isBodiless = _speech == StreamSpeech.AnswerToHead || status is 204 or 304;
-            (_kind, _left) = (isBodiless ? BodyKind.None : block.Body, block.ContentLength);
+            var isBodiless = _messageKind == OutgoingMessageKind.AnswerToHead || status is 204 or 304;
+            (_kind, _remaining) = (isBodiless ? BodyKind.None : block.Body, block.ContentLength);
             next = _kind switch
             {
-                BodyKind.None => isBodiless || EndsWithBody(stream) ? Part.Over : Part.SourceEnd,
-                BodyKind.Chunked => Part.ChunkSize,
-                BodyKind.UntilClose when isLast && length == text.Length => Part.Over,
-                _ => Part.Data,
+                BodyKind.None => isBodiless || EndsWithBody(stream) ? WriteState.Over : WriteState.SourceEnd,
+                BodyKind.Chunked => WriteState.ChunkSize,
+                BodyKind.UntilClose when isLast && length == text.Length => WriteState.Over,
+                _ => WriteState.Data,
             };
         }
 
-        stream.Carrier.WriteHeaders(stream, block.Length, isEnd: next == Part.Over);
-        _part = next;
+        stream.Parent.WriteHeaders(stream, block.Length, isEnd: next == WriteState.Over);
+        _state = next;
         return length;
     }
 
     private int WriteData(Http2Stream stream, ReadOnlySpan<byte> text, bool isLast)
     {
-        var most = _kind == BodyKind.UntilClose ? text.Length : (int)Math.Min(text.Length, _left);
-        var count = stream.Carrier.Grant(stream, most);
+        var max = _kind == BodyKind.UntilClose ? text.Length : (int)Math.Min(text.Length, _remaining);
+        var count = stream.Parent.ReserveData(stream, max);
         if (count == 0)
             return 0;
-        var behind = 0;
+        var terminatorLength = 0;
         var isEnd = false;
         if (_kind == BodyKind.Length)
         {
-            isEnd = count == _left && EndsWithBody(stream);
+            isEnd = count == _remaining && EndsWithBody(stream);
         }
         else if (_kind == BodyKind.UntilClose)
         {
             isEnd = isLast && count == text.Length;
         }
-        else if (count == _left && text[count..].StartsWith("\r\n0\r\n\r\n"u8) && EndsWithBody(stream))
+        else if (count == _remaining && text[count..].StartsWith("\r\n0\r\n\r\n"u8) && EndsWithBody(stream))
         {
-            // The last chunk and no trailers: that is said by a flag.
-            (isEnd, behind) = (true, 7);
+            // The last chunk follows without trailers, so the END_STREAM flag replaces it.
+            (isEnd, terminatorLength) = (true, 7);
         }
 
-        var output = stream.Carrier.Output;
-        var frame = output.Next(FrameHeader.Size + count);
+        var output = stream.Parent.Output;
+        var frame = output.GetSpan(FrameHeader.Size + count);
         new FrameHeader(count, FrameType.Data, isEnd ? FrameFlags.EndStream : 0, stream.Id).Write(frame);
         text[..count].CopyTo(frame[FrameHeader.Size..]);
         output.Add(FrameHeader.Size + count);
-        _left -= count;
+        _remaining -= count;
         if (isEnd)
-            _part = Part.Over;
-        else if (_kind == BodyKind.Chunked && _left == 0)
-            _part = Part.ChunkEnd;
-        else if (_kind == BodyKind.Length && _left == 0)
-            _part = Part.SourceEnd;
-        return count + behind;
+            _state = WriteState.Over;
+        else if (_kind == BodyKind.Chunked && _remaining == 0)
+            _state = WriteState.ChunkEnd;
+        else if (_kind == BodyKind.Length && _remaining == 0)
+            _state = WriteState.SourceEnd;
+        return count + terminatorLength;
     }
 
     private int ReadSize(ReadOnlySpan<byte> text)
     {
         var end = text.IndexOf("\r\n"u8);
-        if (end <= 0 || !System.Buffers.Text.Utf8Parser.TryParse(text[..end], out _left, out var used, 'x') || used != end)
+        if (end <= 0 || !System.Buffers.Text.Utf8Parser.TryParse(text[..end], out _remaining, out var used, 'x') || used != end)
         {
             IsBroken = true;
             return 0;
         }
 
-        _part = _left > 0 ? Part.Data : Part.Trailers;
+        _state = _remaining > 0 ? WriteState.Data : WriteState.Trailers;
         return end + 2;
     }
 
     private int EndChunk(ReadOnlySpan<byte> text)
     {
         IsBroken = !text.StartsWith("\r\n"u8);
-        _part = Part.ChunkSize;
+        _state = WriteState.ChunkSize;
         return 2;
     }
 
@@ -237,27 +237,27 @@ internal struct StreamOutput
         var isBare = text.StartsWith("\r\n"u8);
         var length = isBare ? 2 : text.IndexOf("\r\n\r\n"u8) + 4;
         IsBroken = length < 4 && !isBare;
-        if (IsBroken || !stream.Carrier.HasRoom(FrameHeader.Size + length + Growth))
+        if (IsBroken || !stream.Parent.TryMakeRoom(FrameHeader.Size + length + TypicalGrowth))
             return 0;
         if (stream.Source is null)
             WriteEnd(stream, text[..(length - 2)]);
         else
-            _part = Part.SourceEnd;
+            _state = WriteState.SourceEnd;
         return length;
     }
 
     private void WriteEnd(Http2Stream stream, ReadOnlySpan<byte> trailers)
     {
-        var carrier = stream.Carrier;
-        _part = Part.Over;
+        var connection = stream.Parent;
+        _state = WriteState.Over;
         if (trailers.IsEmpty)
         {
-            carrier.Output.Add(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
+            connection.Output.Add(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
             return;
         }
 
-        var block = new HeadBlock(carrier.Output.NextHeaderBlock(trailers.Length + MaxGrowth), carrier.Fields, carrier.MustResizeTable);
+        var block = new HeaderBlockEncoder(connection.Output.GetHeaderBlockSpan(trailers.Length + MaxGrowth), connection.FieldCache, connection.MustResizeTable);
         block.AddFields(trailers);
-        carrier.WriteHeaders(stream, block.Length, isEnd: true);
+        connection.WriteHeaders(stream, block.Length, isEnd: true);
     }
 }

@@ -3,8 +3,10 @@ using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Net.Proxy.Http2;
 
-/// <summary>One request of a client that speaks HTTP/2, which is carried as any other of mode http. Owned by one loop and used for one request after another.</summary>
-internal sealed class StreamSession : HttpSession, IStreamUser
+/// <summary>
+/// One request of an HTTP/2 client, processed like any other HTTP request. Owned by one loop and reused for successive requests.
+/// </summary>
+internal sealed class StreamSession : HttpSession, IStreamOwner
 {
     private readonly Http2Stream _stream;
 
@@ -14,19 +16,19 @@ internal sealed class StreamSession : HttpSession, IStreamUser
         _stream = new Http2Stream(loop.Streams.Memory, this);
     }
 
-    /// <summary>Begins with a request whose fields have been read.</summary>
-    /// <param name="owner">Has the client's connection.</param>
-    /// <param name="isEnd">There is no body.</param>
-    public void Start(HttpSession owner, Http2Connection carrier, int id, RequestText request, bool isEnd)
+    /// <summary>Starts a request whose headers have been decoded.</summary>
+    /// <param name="owner">The session that owns the client connection.</param>
+    /// <param name="isEnd">True if there is no body.</param>
+    public void Start(HttpSession owner, Http2Connection connection, int id, Http1RequestWriter request, bool isEnd)
     {
         Client.Attach(_stream, owner.Client);
         Begin(owner);
-        Await(owner.Http);
-        _stream.Open(carrier, id, request.IsHead ? StreamSpeech.AnswerToHead : StreamSpeech.Answer);
+        AwaitFirstRequest(owner.Http);
+        _stream.Open(connection, id, request.IsHead ? OutgoingMessageKind.AnswerToHead : OutgoingMessageKind.Answer);
         _stream.ReceiveHead(request, isEnd);
     }
 
-    public void OnStream(EpollEvents events) => OnClient(events);
+    public void OnStreamEvent(EpollEvents events) => OnClientEvent(events);
 
-    protected override void Leave(SessionOutcome outcome) => Loop.Streams.Sessions.Return(this);
+    protected override void Release(SessionOutcome outcome) => Loop.Streams.Sessions.Return(this);
 }

@@ -1,86 +1,89 @@
 namespace HaActors.Net.Proxy.Http2;
 
-/// <summary>The open streams of a connection, and the queue of those that wait for room or window. Used by the loop's thread.</summary>
+/// <summary>
+/// A connection's open streams, and the queue of those blocked on buffer space or window. Used only on the loop's thread.
+/// </summary>
 internal sealed class StreamTable
 {
     private readonly List<Http2Stream> _all = [];
-    private Http2Stream? _found;        // frames of a stream come in a row
-    private readonly LinkedList<Http2Stream> _waiting = [];     // that has waited longest first
+    private Http2Stream? _lastFound;        // cached, because the frames of a stream usually arrive together
+    private readonly LinkedList<Http2Stream> _waiting = [];     // oldest first
 
     public int Count => _all.Count;
 
-    /// <summary>How many wait.</summary>
-    public int Waiting => _waiting.Count;
+    public int BlockedCount => _waiting.Count;
 
-    /// <summary>Null: there is none.</summary>
+    /// <summary>Null if there are no streams.</summary>
     public Http2Stream? Last => _all.Count > 0 ? _all[^1] : null;
 
     public void Add(Http2Stream stream)
     {
-        stream.Place = _all.Count;
+        stream.TableIndex = _all.Count;
         _all.Add(stream);
     }
 
     public void Remove(Http2Stream stream)
     {
         var last = _all[^1];
-        (_all[stream.Place], last.Place) = (last, stream.Place);
+        (_all[stream.TableIndex], last.TableIndex) = (last, stream.TableIndex);
         _all.RemoveAt(_all.Count - 1);
-        if (ReferenceEquals(stream, _found))
-            _found = null;
-        if (stream.Turn.List is not null)
-            _waiting.Remove(stream.Turn);
+        if (ReferenceEquals(stream, _lastFound))
+            _lastFound = null;
+        if (stream.WaitNode.List is not null)
+            _waiting.Remove(stream.WaitNode);
     }
 
     public Http2Stream? Find(int id)
     {
-        if (_found?.Id == id)
-            return _found;
+        if (_lastFound?.Id == id)
+            return _lastFound;
         foreach (var stream in _all)
         {
             if (stream.Id == id)
-                return _found = stream;
+                return _lastFound = stream;
         }
 
         return null;
     }
 
-    /// <summary>Has a stream wait for its turn.</summary>
-    public void Await(Http2Stream stream)
+    /// <summary>Queues a blocked stream, unless it is already queued.</summary>
+    public void EnqueueBlocked(Http2Stream stream)
     {
-        if (stream.Turn.List is null)
-            _waiting.AddLast(stream.Turn);
+        if (stream.WaitNode.List is null)
+            _waiting.AddLast(stream.WaitNode);
     }
 
-    /// <summary>Takes the one that has waited longest.</summary>
-    public Http2Stream? NextWaiting()
+    /// <summary>Removes the stream that has waited longest.</summary>
+    public Http2Stream? DequeueBlocked()
     {
-        if (_waiting.First is not { } turn)
+        if (_waiting.First is not { } node)
             return null;
-        _waiting.Remove(turn);
-        return turn.Value;
+        _waiting.Remove(node);
+        return node.Value;
     }
 
-    /// <summary>Changes the windows of all (RFC 9113 section 6.9.2); false: one becomes too large.</summary>
-    public bool Widen(int more)
+    /// <summary>Adjusts the send window of every stream (RFC 9113 section 6.9.2). Returns false if one overflows.</summary>
+    public bool TryIncreaseWindows(int increment)
     {
         foreach (var stream in _all)
         {
-            if (!stream.Widen(more))
+            if (!stream.TryIncreaseWindow(increment))
                 return false;
         }
 
         return true;
     }
 
-    /// <summary>The peer has not looked at those behind this one, and will not. Requests that are still unsent are refused too.</summary>
-    public void RefuseBehind(int last)
+    /// <summary>
+    /// Refuses the streams with a higher ID, which the peer will not process. Requests that are still unsent are refused too.
+    /// </summary>
+    public void RefuseAfter(int last)
     {
-        // They leave the list on their way, which moves none but the last one.
+        // Iterate backwards: a refused stream may remove itself, which moves only the last element.
         for (var i = _all.Count - 1; i >= 0; i--)
         {
-            if (i < _all.Count && (_all[i].Id > last || _all[i].IsUnbegun))
-                _all[i].Refuse();
+            if (i < _all.Count && (_all[i].Id > last || _all[i].IsHeadPending))
+                _all[i].OnRefused();
         }
     }
 }

@@ -6,19 +6,21 @@ using HaActors.Net.Proxy.Http.Rules;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Who may not connect now: networks, each until a time. A look costs one search for each length of network that there is, however many networks there
-/// are; it takes no lock and allocates nothing. Changed by one caller at a time.
+/// The banned networks and their expiry times. A lookup costs one search per distinct prefix length, regardless of the number of networks.
+/// Lookups are lock-free and allocation-free; changes are serialized.
 /// </summary>
 public sealed class BanTable
 {
     private readonly Lock _lock = new();
-    /// <summary>A network is banned until a time, in milliseconds since 1970, or, with one that is over, no longer. Called by whoever says so.</summary>
+    /// <summary>
+    /// Raised on the caller's thread when a ban is set, with its expiry in Unix milliseconds. An expiry in the past lifts the ban.
+    /// </summary>
     public event Action<IPNetwork, long>? Changed;
 
     private ImmutableArray<(int Length, ConcurrentDictionary<UInt128, long> Ends)> _byLength = [];
 
-    /// <summary>Bans a network until a time, in place of what was said of it before.</summary>
-    /// <param name="endUnixMs">Milliseconds since 1970; what is over is forgotten.</param>
+    /// <summary>Bans a network until a time, replacing any earlier ban of it.</summary>
+    /// <param name="endUnixMs">Unix milliseconds. A time in the past removes the ban.</param>
     public void Set(IPNetwork network, long endUnixMs)
     {
         var length = Networks.LengthOf(network);
@@ -40,14 +42,14 @@ public sealed class BanTable
         }
     }
 
-    /// <summary>Says of all that are banned that they are.</summary>
-    internal void TellAgain()
+    /// <summary>Raises the change event again for every ban.</summary>
+    internal void RepublishAll()
     {
         foreach (var (network, end) in All())
             Changed?.Invoke(network, end);
     }
 
-    /// <summary>All that are banned, with the ends.</summary>
+    /// <summary>All banned networks with their expiry times.</summary>
     public IEnumerable<(IPNetwork Network, long EndUnixMs)> All() =>
         _byLength.SelectMany(each => each.Ends, (each, ban) => (Networks.Of(ban.Key, each.Length - 96, each.Length), ban.Value));
 
@@ -57,7 +59,7 @@ public sealed class BanTable
         var byLength = _byLength;
         if (byLength.IsEmpty)
             return false;
-        var number = AddressRanges.Number(address);
+        var number = AddressRanges.ToUInt128(address);
         foreach (var (length, ends) in byLength)
         {
             if (ends.TryGetValue(length == 0 ? 0 : number & (UInt128.MaxValue << (128 - length)), out var end) && end > UnixNow)

@@ -6,25 +6,24 @@ using HaActors.Net.Proxy.Http.Rules;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// What all loops know of clients that do too much: the limits of all frontends and the bans. For those who log, ban and tell operators; safe from every
-/// thread.
+/// The limits of all frontends and the bans, shared by all loops. Also used for logging, banning and reports to operators. Thread-safe.
 /// </summary>
 public sealed class ClientGuard
 {
-    private const int BytesOfStart = 8;
+    private const int PrefixBytes = 8;
 
     private readonly Lock _lock = new();
     private volatile Lists _lists = new(new AddressRanges([]), new AddressRanges([]));
-    private readonly LimitNews _news = new();
+    private readonly LimitHitQueue _hitQueue = new();
     private readonly SortedDictionary<string, ImmutableArray<LimitTable>> _limits = new(StringComparer.Ordinal);
 
-    /// <summary>Who is banned for a time.</summary>
+    /// <summary>The temporary bans.</summary>
     public BanTable Bans { get; } = new();
 
-    /// <summary>Where frontends listen.</summary>
+    /// <summary>The ports on which frontends listen.</summary>
     public ImmutableHashSet<int> Ports { get; internal set; } = [];
 
-    /// <summary>Where frontends take connections that Linux passes on.</summary>
+    /// <summary>The ports of frontends whose connections the kernel forwards.</summary>
     public ImmutableHashSet<int> ForwardedPorts { get; internal set; } = [];
 
     /// <summary>Whether any frontend limits its clients.</summary>
@@ -37,29 +36,29 @@ public sealed class ClientGuard
         }
     }
 
-    /// <summary>Puts lists in force.</summary>
-    public void Use(ClientLists lists)
+    /// <summary>Applies the allow and ban lists.</summary>
+    public void ApplyLists(ClientLists lists)
     {
         _lists = new Lists(new AddressRanges(lists.Allowed), new AddressRanges(lists.Banned));
-        // Others may be allowed now than when the kernel heard of a ban.
-        Bans.TellAgain();
+        // The allow list may have changed since the bans were sent to the kernel.
+        Bans.RepublishAll();
     }
 
     /// <summary>Whether a client may not connect now.</summary>
     /// <param name="address">4 or 16 bytes.</param>
-    internal bool IsBanned(ReadOnlySpan<byte> address) => (_lists.Banned.Contain(address) || Bans.Contains(address)) && !IsAllowed(address);
+    internal bool IsBanned(ReadOnlySpan<byte> address) => (_lists.Banned.Contains(address) || Bans.Contains(address)) && !IsAllowed(address);
 
-    /// <summary>Whether a client may do what it wants.</summary>
-    internal bool IsAllowed(ReadOnlySpan<byte> address) => _lists.Allowed.Contain(address);
+    /// <summary>True if the client is exempt from limits and bans.</summary>
+    internal bool IsAllowed(ReadOnlySpan<byte> address) => _lists.Allowed.Contains(address);
 
-    /// <summary>Sources that came to be over a limit since the last call, each once for some time.</summary>
-    /// <param name="most">The rest follows with the next call.</param>
-    public ImmutableArray<LimitHit> TakeHits(int most)
+    /// <summary>Returns the sources that exceeded a limit since the last call. Repeats of a source are suppressed for a while.</summary>
+    /// <param name="max">The maximum; the next call returns the rest.</param>
+    public ImmutableArray<LimitHit> TakeHits(int max)
     {
         lock (_lock)
         {
             var hits = ImmutableArray.CreateBuilder<LimitHit>();
-            while (hits.Count < most && _news.TryTake(out var table, out var source))
+            while (hits.Count < max && _hitQueue.TryTake(out var table, out var source))
                 hits.Add(new LimitHit(table.Frontend, table.Settings, NetworkOf(source, table.Settings.Key), TextOf(source, table.Settings.Key)));
             return hits.ToImmutable();
         }
@@ -104,8 +103,8 @@ public sealed class ClientGuard
             return [.. _limits.Values.SelectMany(tables => tables).Select(table => new LimitInfo(table.Frontend, table.Settings, table.Refused))];
     }
 
-    /// <summary>Forgets the limits of frontends that the configuration does not have any more.</summary>
-    public void Keep(IEnumerable<string> frontends)
+    /// <summary>Removes the limits of frontends that are no longer configured.</summary>
+    public void RetainFrontends(IEnumerable<string> frontends)
     {
         lock (_lock)
         {
@@ -114,14 +113,14 @@ public sealed class ClientGuard
         }
     }
 
-    /// <summary>The limits of a frontend as its settings want them; one that goes on counting the same keeps what it has.</summary>
-    internal ImmutableArray<LimitTable> Renew(string frontend, ImmutableArray<LimitSettings> limits)
+    /// <summary>Rebuilds a frontend's limits from its settings. A limit that still counts the same thing keeps its counts.</summary>
+    internal ImmutableArray<LimitTable> UpdateLimits(string frontend, ImmutableArray<LimitSettings> limits)
     {
         lock (_lock)
         {
             var former = _limits.GetValueOrDefault(frontend, []);
             var tables = limits.Select(limit =>
-                new LimitTable(frontend, limit, _news, former.FirstOrDefault(table => table.Settings.Name == limit.Name)));
+                new LimitTable(frontend, limit, _hitQueue, former.FirstOrDefault(table => table.Settings.Name == limit.Name)));
             return _limits[frontend] = [.. tables];
         }
     }
@@ -140,22 +139,22 @@ public sealed class ClientGuard
     private static IPNetwork? NetworkOf(in LimitSource source, LimitKey key) =>
         key.On == StickKey.Source ? Networks.Of(source.Number, key.Length4, key.Length6) : null;
 
-    // The value may be a secret: its beginning tells its owner which it is.
+    // The value may be a secret, so show only enough for its owner to recognize it.
     private static string TextOf(in LimitSource source, LimitKey key)
     {
         if (key.On == StickKey.Source)
             return Networks.TextOf(Networks.Of(source.Number, key.Length4, key.Length6));
         var start = source.Start;
-        var letters = Enumerable.Range(1, BytesOfStart).Select(place => (char)(byte)(start >> (8 * (BytesOfStart - place)))).TakeWhile(letter => letter != '\0');
-        return $"{key.Name} {string.Concat(letters.Select(letter => letter is > ' ' and <= '~' ? letter : '?'))}…";
+        var characters = Enumerable.Range(1, PrefixBytes).Select(index => (char)(byte)(start >> (8 * (PrefixBytes - index)))).TakeWhile(character => character != '\0');
+        return $"{key.Name} {string.Concat(characters.Select(character => character is > ' ' and <= '~' ? character : '?'))}…";
     }
 }
 
-/// <summary>A source that came to be over a limit.</summary>
-/// <param name="Network">Null: it is known by a header or cookie.</param>
-/// <param name="Source">For people: an address, a network, or the beginning of a value.</param>
+/// <summary>A source that exceeded a limit.</summary>
+/// <param name="Network">Null if the source is identified by a header or cookie.</param>
+/// <param name="Source">For display: an address, a network, or the start of a value.</param>
 public sealed record LimitHit(string Frontend, LimitSettings Limit, IPNetwork? Network, string Source);
 
-/// <summary>A limit in force.</summary>
-/// <param name="Refused">Connections and requests that were over it, since start.</param>
+/// <summary>An active limit.</summary>
+/// <param name="Refused">Connections and requests that exceeded it since startup.</param>
 public sealed record LimitInfo(string Frontend, LimitSettings Limit, long Refused);

@@ -6,7 +6,7 @@ using HaActors.Net.Proxy.Http.Rules;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>The limits of a frontend as one loop applies them. Allocates nothing. May be made by any thread.</summary>
+/// <summary>Applies a frontend's limits on one loop. Allocates nothing. May be created on any thread.</summary>
 internal sealed class ClientLimits
 {
     private readonly ClientGuard _guard;
@@ -22,38 +22,38 @@ internal sealed class ClientLimits
         _countsBytes = limits.Any(table => table.Settings.Count == LimitCount.BytesOut);
     }
 
-    /// <summary>Requests need not be looked at.</summary>
+    /// <summary>True if there are no limits, so requests need no check.</summary>
     public bool IsEmpty => _limits.Length == 0;
 
-    /// <summary>Counts a connection, and judges its client by everything that is known of it.</summary>
-    /// <param name="entered">A bit for each limit that counts the connection while it is open, for <see cref="Leave"/>.</param>
-    public LimitVerdict Enter(Session session, out uint entered)
+    /// <summary>Counts a new connection and checks its client against the bans and limits.</summary>
+    /// <param name="entered">A bit for each limit that counts the connection while it is open. Pass it to <see cref="OnConnectionClosed"/>.</param>
+    public LimitDecision OnConnection(Session session, out uint entered)
     {
         entered = 0;
-        var client = session.Introduction.Source;
+        var client = session.Endpoints.Source;
         if (_guard.IsBanned(client.AddressBytes))
-            return LimitVerdict.Banned;
+            return LimitDecision.Banned;
         var now = session.Client.Loop.Now;
-        var verdict = default(LimitVerdict);
+        var decision = default(LimitDecision);
         for (var i = 0; i < _limits.Length; i++)
         {
             var limit = _limits[i];
-            if (!limit.IsForConnections || !limit.Holds(new MessageView(default, null!, null, 0, session, null)))
+            if (!limit.IsForConnections || !limit.Applies(new MessageView(default, null!, null, 0, session, null)))
                 continue;
             var source = LimitSource.Of(client.AddressBytes, limit.Settings.Key);
             if (limit.Settings.Count == LimitCount.Connections)
                 limit.Table.Count(source, now, 1);
-            else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.Enter(source))
+            else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.TryEnter(source))
                 entered |= 1u << i;
-            if (!verdict.Stops && limit.Table.IsOver(source, now) && !_guard.IsAllowed(client.AddressBytes))
-                verdict = limit.Refuse(source, now);
+            if (!decision.Blocks && limit.Table.IsExceeded(source, now) && !_guard.IsAllowed(client.AddressBytes))
+                decision = limit.Refuse(source, now);
         }
 
-        return verdict;
+        return decision;
     }
 
-    /// <summary>A connection is over.</summary>
-    public void Leave(in SocketName client, uint entered)
+    /// <summary>Removes a closed connection from the counts of open connections.</summary>
+    public void OnConnectionClosed(in SocketName client, uint entered)
     {
         for (var i = 0; entered != 0; i++, entered >>= 1)
         {
@@ -62,16 +62,16 @@ internal sealed class ClientLimits
         }
     }
 
-    /// <summary>Counts a request, and judges its client.</summary>
-    public LimitVerdict Ask(Session session, RequestHead head, ReadOnlySpan<byte> bytes)
+    /// <summary>Counts a request and checks its client against the limits.</summary>
+    public LimitDecision OnRequest(Session session, RequestHead head, ReadOnlySpan<byte> bytes)
     {
-        var client = session.Introduction.Source;
+        var client = session.Endpoints.Source;
         var now = session.Client.Loop.Now;
-        var verdict = default(LimitVerdict);
+        var decision = default(LimitDecision);
         foreach (var limit in _limits)
         {
             LimitSource source;
-            if (!limit.IsForRequests || !limit.Holds(new MessageView(bytes, head, head, 0, session, null)))
+            if (!limit.IsForRequests || !limit.Applies(new MessageView(bytes, head, head, 0, session, null)))
                 continue;
             if (limit.Settings.Key.On == StickKey.Source)
                 source = LimitSource.Of(client.AddressBytes, limit.Settings.Key);
@@ -79,32 +79,32 @@ internal sealed class ClientLimits
                 continue;
             if (limit.Settings.Count == LimitCount.Requests)
                 limit.Table.Count(source, now, 1);
-            if (!verdict.Stops && limit.Table.IsOver(source, now) && !_guard.IsAllowed(client.AddressBytes))
-                verdict = limit.Refuse(source, now);
+            if (!decision.Blocks && limit.Table.IsExceeded(source, now) && !_guard.IsAllowed(client.AddressBytes))
+                decision = limit.Refuse(source, now);
         }
 
-        return verdict;
+        return decision;
     }
 
-    /// <summary>A request was answered by an error of its client.</summary>
-    public void Err(in SocketName client, long now)
+    /// <summary>Counts a request that ended with a client error status.</summary>
+    public void OnClientError(in SocketName client, long now)
     {
         if (_countsErrors)
             Count(LimitCount.Errors, client, now, 1);
     }
 
-    /// <summary>Bytes went to the client.</summary>
-    public void Send(in SocketName client, long now, long bytes)
+    /// <summary>Counts bytes sent to the client.</summary>
+    public void OnBytesSent(in SocketName client, long now, long bytes)
     {
         if (_countsBytes)
             Count(LimitCount.BytesOut, client, now, bytes);
     }
 
-    private void Count(LimitCount what, in SocketName client, long now, long amount)
+    private void Count(LimitCount kind, in SocketName client, long now, long amount)
     {
         foreach (var limit in _limits)
         {
-            if (limit.Settings.Count == what)
+            if (limit.Settings.Count == kind)
                 limit.Table.Count(LimitSource.Of(client.AddressBytes, limit.Settings.Key), now, amount);
         }
     }
@@ -119,7 +119,7 @@ internal sealed class ClientLimits
             (Table, Settings) = (table, table.Settings);
             _when = Settings.When is null ? null : CompiledCondition.Of(Settings.When, loop);
             IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
-            // Whoever is to be reset may be so before anything is read, unless that depends on what there is to read.
+            // A client that would be reset can be rejected before anything is read, unless the limit depends on the request.
             IsForConnections = !IsForRequests
                 || (Settings.Key.On == StickKey.Source && _when is null && Settings.Then is LimitAction.Reject or LimitAction.Ban);
         }
@@ -132,22 +132,22 @@ internal sealed class ClientLimits
 
         public bool IsForRequests { get; }
 
-        public bool Holds(in MessageView message) => _when is null || _when.Holds(message);
+        public bool Applies(in MessageView message) => _when is null || _when.Evaluate(message);
 
-        public LimitVerdict Refuse(in LimitSource source, long now) => new(Settings.Then, IsNews: Table.Refuse(source, now), Settings.RetryAfter);
+        public LimitDecision Refuse(in LimitSource source, long now) => new(Settings.Then, ShouldLog: Table.RecordRefusal(source, now), Settings.RetryAfter);
     }
 }
 
-/// <summary>What limits say of a connection or a request; the default: it may pass.</summary>
-/// <param name="Then">Of the limit that its client is over; null: of none.</param>
-/// <param name="IsNews">The log has not had it of this client lately.</param>
-/// <param name="RetryAfter">Seconds until the client may have calmed down.</param>
-internal readonly record struct LimitVerdict(LimitAction? Then, bool IsNews, int RetryAfter)
+/// <summary>The result of checking a connection or request against the limits. The default value allows it.</summary>
+/// <param name="Then">The action of the exceeded limit, or null.</param>
+/// <param name="ShouldLog">True if this client has not been logged recently.</param>
+/// <param name="RetryAfter">Seconds until the client may be under the limit again.</param>
+internal readonly record struct LimitDecision(LimitAction? Then, bool ShouldLog, int RetryAfter)
 {
-    public static readonly LimitVerdict Banned = new(new LimitAction.Reject(), IsNews: false, RetryAfter: 0);
+    public static readonly LimitDecision Banned = new(new LimitAction.Reject(), ShouldLog: false, RetryAfter: 0);
 
-    public bool Stops => Then is not (null or LimitAction.Log);
+    public bool Blocks => Then is not (null or LimitAction.Log);
 
-    /// <summary>In mode http its client hears of it, as answer to the first request.</summary>
-    public bool IsAnswer => Then is LimitAction.Deny or LimitAction.Tarpit;
+    /// <summary>True if, in mode http, the client gets an error response to its first request.</summary>
+    public bool NeedsResponse => Then is LimitAction.Deny or LimitAction.Tarpit;
 }

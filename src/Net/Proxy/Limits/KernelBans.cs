@@ -8,47 +8,48 @@ using HaActors.Net.Link;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Has the kernel drop new connections of banned clients to the ports of frontends, by a table of nftables that is made for the first ban. It knows single
-/// IPv4 addresses and IPv6 networks of /64, which is what limits ban; all others are turned away by the event loops. One thread of its own does it all.
+/// Makes the kernel drop new connections from banned clients to frontend ports, using an nftables table that is created at the first ban.
+/// It handles single IPv4 addresses and IPv6 /64 networks, which are what limits ban. The event loops reject all other banned clients. Runs
+/// on its own thread.
 /// </summary>
 public sealed class KernelBans : IDisposable
 {
-    /// <summary>Of family inet.</summary>
+    /// <summary>The table's name, in the inet family.</summary>
     public const string Table = "haactors_bans";
 
     private const int Length4 = 32;
     private const int Length6 = 64;
 
-    // Elements of one transaction.
-    private const int MostAtOnce = 1000;
+    // The maximum number of elements per transaction.
+    private const int MaxBatchSize = 1000;
 
     private readonly Nft _nft = new();
     private readonly ClientGuard _guard;
-    private readonly KernelStates _states;
-    private readonly Action<string> _notice;
+    private readonly KernelStateMonitor _states;
+    private readonly Action<string> _warn;
     private readonly ConcurrentQueue<(IPNetwork Network, long EndUnixMs)> _changes = new();
     private readonly ManualResetEventSlim _stop = new(false, spinCount: 0);
-    private readonly ManualResetEventSlim _isNeeded = new(false, spinCount: 0);     // from the first ban on, and for the end
+    private readonly ManualResetEventSlim _isNeeded = new(false, spinCount: 0);     // set by the first ban, and on disposal
     private readonly Thread _thread;
     private string _ports = "";
     private bool _hasTable;
-    private bool _isRefused;
+    private bool _isDisabled;
 
-    /// <param name="notice">Is told why the kernel does not take part; at most once.</param>
-    public KernelBans(ClientGuard guard, SystemNews news, Action<string> notice)
+    /// <param name="warn">Called at most once, with the reason why the kernel cannot enforce bans.</param>
+    public KernelBans(ClientGuard guard, KernelDriftEvents news, Action<string> warn)
     {
-        (_guard, _notice, _states) = (guard, notice, new KernelStates(news));
-        // Now, as it needs one of the lowest descriptors.
-        if (!_nft.Owns)
-            _ = _nft.TryRun($"delete table inet {Table}", out _);       // that a former run has left
-        guard.Bans.Changed += Note;
+        (_guard, _warn, _states) = (guard, warn, new KernelStateMonitor(news));
+        // Must happen now, because it needs a low descriptor number.
+        if (!_nft.OwnsTables)
+            _ = _nft.TryRun($"delete table inet {Table}", out _);       // left over from a previous run
+        guard.Bans.Changed += OnBanChanged;
         _thread = new Thread(Run) { Name = "ha-bans", IsBackground = true };
         _thread.Start();
     }
 
     public void Dispose()
     {
-        _guard.Bans.Changed -= Note;
+        _guard.Bans.Changed -= OnBanChanged;
         _stop.Set();
         _isNeeded.Set();
         _thread.Join();
@@ -59,9 +60,9 @@ public sealed class KernelBans : IDisposable
         _isNeeded.Dispose();
     }
 
-    private void Note(IPNetwork network, long endUnixMs)
+    private void OnBanChanged(IPNetwork network, long endUnixMs)
     {
-        if (_isRefused || network.PrefixLength != (network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? Length4 : Length6))
+        if (_isDisabled || network.PrefixLength != (network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? Length4 : Length6))
             return;
         _changes.Enqueue((network, endUnixMs));
         _isNeeded.Set();
@@ -70,74 +71,74 @@ public sealed class KernelBans : IDisposable
     private void Run()
     {
         _isNeeded.Wait();
-        while (!_stop.Wait(KernelStates.Interval) && !_isRefused)
+        while (!_stop.Wait(KernelStateMonitor.Interval) && !_isDisabled)
         {
-            if (Begin() && SetPorts() && TakeChanges())
+            if (TryEnsureTable() && TryUpdatePorts() && TryApplyChanges())
                 _states.Check();
         }
 
         _changes.Clear();
     }
 
-    private bool Begin()
+    private bool TryEnsureTable()
     {
         if (_hasTable)
             return true;
-        if (Do(Frame(_nft.Flags)) is { } refusal)
-            return Refuse(refusal);
+        if (RunScript(TableScript(_nft.Flags)) is { } error)
+            return Disable(error);
         _hasTable = true;
-        if (!_nft.Owns)
-            _states.Keep(new KernelState($"table {Table} of nftables", () => _nft.Has("inet", Table), Restore));
+        if (!_nft.OwnsTables)
+            _states.Add(new KernelState($"table {Table} of nftables", () => _nft.HasTable("inet", Table), Restore));
         return true;
     }
 
-    private bool SetPorts()
+    private bool TryUpdatePorts()
     {
         var ports = string.Join(", ", _guard.Ports.Union(_guard.ForwardedPorts).Order());
         if (ports == _ports)
             return true;
-        if (Do($"flush set inet {Table} ports\n{(ports.Length == 0 ? "" : $"add element inet {Table} ports {{ {ports} }}\n")}") is { } refusal)
-            return Refuse(refusal);
+        if (RunScript($"flush set inet {Table} ports\n{(ports.Length == 0 ? "" : $"add element inet {Table} ports {{ {ports} }}\n")}") is { } error)
+            return Disable(error);
         _ports = ports;
         return true;
     }
 
-    private bool TakeChanges()
+    private bool TryApplyChanges()
     {
         while (!_changes.IsEmpty)
         {
             var changes = new List<(IPNetwork, long)>();
-            while (changes.Count < MostAtOnce && _changes.TryDequeue(out var change))
+            while (changes.Count < MaxBatchSize && _changes.TryDequeue(out var change))
                 changes.Add(change);
-            if (Do(Elements(changes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), _guard)) is { } refusal)
-                return Refuse(refusal);
+            if (RunScript(ElementsScript(changes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), _guard)) is { } error)
+                return Disable(error);
         }
 
         return true;
     }
 
-    /// <summary>Another program has removed the table: all that is banned now comes back with the next looks.</summary>
+    /// <summary>Recreates the table after another program has removed it, and adds all current bans again.</summary>
     private string? Restore()
     {
         _ports = "";
-        if (Do(Frame(_nft.Flags)) is { } refusal)
-            return refusal;
+        if (RunScript(TableScript(_nft.Flags)) is { } error)
+            return error;
         foreach (var (network, end) in _guard.Bans.All())
-            Note(network, end);
-        return SetPorts() && TakeChanges() ? null : "nftables refuses its elements";
+            OnBanChanged(network, end);
+        return TryUpdatePorts() && TryApplyChanges() ? null : "nftables refuses its elements";
     }
 
-    private bool Refuse(string refusal)
+    private bool Disable(string error)
     {
-        _isRefused = true;
-        _notice($"Banned clients are turned away without the kernel's help: {refusal}");
+        _isDisabled = true;
+        _warn($"Banned clients are turned away without the kernel's help: {error}");
         return false;
     }
 
-    private string? Do(string script) => _nft.TryRun(script, out var output) ? null : Nft.Line(output);
+    private string? RunScript(string script) => _nft.TryRun(script, out var output) ? null : Nft.FirstLine(output);
 
-    /// <summary>The table without clients; connections that are there go on.</summary>
-    internal static string Frame(string flags) => $$"""
+    /// <summary>The script that creates the table without any bans. Its rules do not affect established connections.</summary>
+    internal static string TableScript(string flags) => $$"""
         add table inet {{Table}}{{flags}}
         delete table inet {{Table}}
         add table inet {{Table}}{{flags}}
@@ -150,8 +151,11 @@ public sealed class KernelBans : IDisposable
 
         """;
 
-    /// <summary>One transaction. Each client is added first, so that its removal cannot fail, and a new end replaces the old one.</summary>
-    internal static string Elements(IEnumerable<(IPNetwork Network, long EndUnixMs)> changes, long nowUnixMs, ClientGuard guard)
+    /// <summary>
+    /// The script for one transaction. Each client is first added, so that deleting it cannot fail, and then added again with its new
+    /// timeout.
+    /// </summary>
+    internal static string ElementsScript(IEnumerable<(IPNetwork Network, long EndUnixMs)> changes, long nowUnixMs, ClientGuard guard)
     {
         var text = new StringBuilder();
         foreach (var (network, end) in changes)

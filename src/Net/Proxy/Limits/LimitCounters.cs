@@ -54,7 +54,7 @@ internal sealed class LimitCounters
     public bool TryEnter(UInt128 source)
     {
         var key = KeyOf(source);
-        if (!_open!.Enter(key))
+        if (!_open!.TryIncrement(key))
         {
             Interlocked.Increment(ref _uncounted);
             return false;
@@ -65,12 +65,12 @@ internal sealed class LimitCounters
         return true;
     }
 
-    public void Leave(UInt128 source) => _open!.Leave(KeyOf(source));
+    public void Leave(UInt128 source) => _open!.Decrement(KeyOf(source));
 
     public void Add(UInt128 source, long now, long amount) => _changed.Mark(_rates!.Add(KeyOf(source), now, amount), source);
 
     /// <summary>A source's count on all nodes together.</summary>
-    public long Total(UInt128 source, long now) => (_rates?.Get(KeyOf(source), now) ?? _open!.Of(KeyOf(source))) + _remote.Get(source, now);
+    public long Total(UInt128 source, long now) => (_rates?.Get(KeyOf(source), now) ?? _open!.GetCount(KeyOf(source))) + _remote.Get(source, now);
 
     /// <summary>Returns how many counts were lost since the last call because a table was full.</summary>
     public long TakeDropped() => Interlocked.Exchange(ref _uncounted, 0) + (_rates?.TakeEvictions() ?? 0) + _remote.TakeEvictions();
@@ -141,7 +141,7 @@ internal sealed class LimitCounters
         var leases = new List<(UInt128 Source, NodeCount Count)>();
         foreach (var (source, sent) in _leased)
         {
-            var open = _open!.Of(KeyOf(source));
+            var open = _open!.GetCount(KeyOf(source));
             if (open != sent || (isRenewal && open > 0))
                 leases.Add((source, new NodeCount(_origin, 0, _version, new CountSpan(open, now, now))));
             if (open == 0)

@@ -5,18 +5,18 @@ using HaActors.Net.Proxy.Http.Rules;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>What counts as one source, as a number that is the same on all nodes: an address without the bits that do not matter, or a hash of a value.</summary>
-/// <param name="Start">Of a value: its first eight bytes, for whoever wants to know it again; it may be a secret.</param>
+/// <summary>Identifies a source by a number that is the same on all nodes: a masked address, or the hash of a value.</summary>
+/// <param name="Start">The first eight bytes of a value, so that it can be recognized. The whole value may be a secret.</param>
 internal readonly record struct LimitSource(UInt128 Number, ulong Start)
 {
     /// <param name="address">4 or 16 bytes.</param>
     public static LimitSource Of(ReadOnlySpan<byte> address, LimitKey key)
     {
-        var number = AddressRanges.Number(address);
+        var number = AddressRanges.ToUInt128(address);
         return new LimitSource(number & (UInt128.MaxValue << (128 - Networks.PrefixLength(number, key.Length4, key.Length6))), 0);
     }
 
-    /// <summary>The source of a request by a header or cookie; false: it has none.</summary>
+    /// <summary>Reads the source from a header or cookie. Returns false if the request has none.</summary>
     public static bool TryRead(RequestHead head, ReadOnlySpan<byte> bytes, RequestKey key, out LimitSource source)
     {
         source = default;

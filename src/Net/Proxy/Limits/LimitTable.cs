@@ -3,37 +3,40 @@ using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>What the sources of one limit have done, on all loops together. Of a fixed size; counting takes no lock and allocates nothing.</summary>
+/// <summary>
+/// The usage of one limit by each source, across all loops. It has a fixed size; counting is lock-free and allocation-free.
+/// </summary>
 internal sealed class LimitTable
 {
-    private const int ToldPlaces = 1024;
+    private const int ReportSlots = 1024;
 
-    // Who is told of anew does not fill the log, though its period may be a second.
-    private const long ShortestPause = 10_000;
+    // Keeps a repeat offender from filling the log, even if the period is only a second.
+    private const long MinReportInterval = 10_000;
 
-    // Connections have no period.
-    private const long PauseOfConnections = 60_000;
+    // Limits on open connections have no period.
+    private const long ConnectionReportInterval = 60_000;
 
-    // A source that is over again after its ban is banned again.
-    private const long PauseOfBans = 1000;
+    // A source that exceeds the limit again after its ban is banned again.
+    private const long BanReportInterval = 1000;
 
-    private readonly long[] _told = new long[ToldPlaces];                // the upper half says who, the lower in which pause
-    private readonly long _pause;
-    private readonly LimitNews _news;
+    // the upper half identifies the source, the lower the report interval
+    private readonly long[] _reported = new long[ReportSlots];
+    private readonly long _reportInterval;
+    private readonly LimitHitQueue _hitQueue;
     private long _refused;
 
-    /// <param name="former">What it was before a reload; null: there is nothing to go on with.</param>
-    public LimitTable(string frontend, LimitSettings settings, LimitNews news, LimitTable? former)
+    /// <param name="former">The limit's table before a reload, or null.</param>
+    public LimitTable(string frontend, LimitSettings settings, LimitHitQueue hitQueue, LimitTable? former)
     {
-        (Frontend, Settings, _news) = (frontend, settings, news);
+        (Frontend, Settings, _hitQueue) = (frontend, settings, hitQueue);
         Key = new RequestKey(settings.Key.On, settings.Key.Name);
         _refused = former?.Refused ?? 0;
-        Counters = former is not null && former.Suits(settings) ? former.Counters : new LimitCounters(frontend, settings);
+        Counters = former is not null && former.HasSameCounting(settings) ? former.Counters : new LimitCounters(frontend, settings);
         if (former is not null && former.Counters != Counters && former.Counters.Rule == Counters.Rule)
             Counters.CopyFrom(former.Counters, Environment.TickCount64);
-        _pause = settings.Then is LimitAction.Ban ? PauseOfBans
-            : settings.Count == LimitCount.OpenConnections ? PauseOfConnections
-            : Math.Max((long)settings.Period.TotalMilliseconds, ShortestPause);
+        _reportInterval = settings.Then is LimitAction.Ban ? BanReportInterval
+            : settings.Count == LimitCount.OpenConnections ? ConnectionReportInterval
+            : Math.Max((long)settings.Period.TotalMilliseconds, MinReportInterval);
     }
 
     public string Frontend { get; }
@@ -43,41 +46,41 @@ internal sealed class LimitTable
     /// <summary>Survive a reload unless it changes what is counted.</summary>
     public LimitCounters Counters { get; }
 
-    /// <summary>For clients that are told apart by more than their address.</summary>
+    /// <summary>Reads the key of clients that are identified by a header or cookie.</summary>
     public RequestKey Key { get; }
 
-    /// <summary>Connections and requests that were over the limit.</summary>
+    /// <summary>Connections and requests that exceeded the limit.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
-    /// <summary>Counts an open connection; false: there is no place for it.</summary>
-    public bool Enter(in LimitSource source) => Counters.TryEnter(source.Number);
+    /// <summary>Counts an open connection. Returns false if there is no free slot.</summary>
+    public bool TryEnter(in LimitSource source) => Counters.TryEnter(source.Number);
 
-    /// <summary>After <see cref="Enter"/> has counted it.</summary>
+    /// <summary>Removes a connection that <see cref="TryEnter"/> has counted.</summary>
     public void Leave(in LimitSource source) => Counters.Leave(source.Number);
 
-    /// <param name="now">Milliseconds, as the loops' clock counts.</param>
+    /// <param name="now">Loop time in milliseconds.</param>
     public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number, now, amount);
 
-    /// <summary>Whether it has done more than it may, on all nodes together.</summary>
-    public bool IsOver(in LimitSource source, long now) => Counters.Total(source.Number, now) > Settings.Most;
+    /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>
+    public bool IsExceeded(in LimitSource source, long now) => Counters.Total(source.Number, now) > Settings.Max;
 
     /// <summary>Counts a refusal.</summary>
-    /// <returns>Whether it is the first of its source for some time, which the log should have.</returns>
-    public bool Refuse(in LimitSource source, long now)
+    /// <returns>True if it is the source's first in the report interval and should be logged.</returns>
+    public bool RecordRefusal(in LimitSource source, long now)
     {
         Interlocked.Increment(ref _refused);
         var key = Counters.KeyOf(source.Number);
-        ref var told = ref _told[key % ToldPlaces];
-        var mark = (long)((key & 0xFFFFFFFF00000000) | (uint)(now / _pause));
+        ref var reported = ref _reported[key % ReportSlots];
+        var mark = (long)((key & 0xFFFFFFFF00000000) | (uint)(now / _reportInterval));
         // Another loop may refuse it at the same time.
-        if (Volatile.Read(ref told) is var before && (before == mark || Interlocked.CompareExchange(ref told, mark, before) != before))
+        if (Volatile.Read(ref reported) is var before && (before == mark || Interlocked.CompareExchange(ref reported, mark, before) != before))
             return false;
-        if (_news.TryAdd(this, source))
+        if (_hitQueue.TryAdd(this, source))
             return true;
-        Volatile.Write(ref told, 0);
+        Volatile.Write(ref reported, 0);
         return false;
     }
 
-    private bool Suits(LimitSettings settings) =>
+    private bool HasSameCounting(LimitSettings settings) =>
         (settings.Key, settings.Count, settings.Period, settings.Size) == (Settings.Key, Settings.Count, Settings.Period, Settings.Size);
 }

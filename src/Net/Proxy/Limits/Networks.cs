@@ -5,30 +5,32 @@ using HaActors.Net.Proxy.Http.Rules;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>Networks as numbers in which IPv4 addresses stand in IPv6 ones (RFC 4291 section 2.5.5.2), and as text. Pure.</summary>
+/// <summary>
+/// Converts networks to and from text and 128-bit numbers, with IPv4 as IPv4-mapped addresses (RFC 4291 section 2.5.5.2). Pure.
+/// </summary>
 public static class Networks
 {
     private const int Bits4 = 32;
     private const int Bits6 = 128;
 
-    /// <summary>How many of the 128 bits count.</summary>
+    /// <summary>The prefix length in the 128-bit form.</summary>
     public static int LengthOf(IPNetwork network) =>
         network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? network.PrefixLength + Bits6 - Bits4 : network.PrefixLength;
 
-    public static UInt128 NumberOf(IPNetwork network) => AddressRanges.Number(network.BaseAddress.GetAddressBytes());
+    public static UInt128 NumberOf(IPNetwork network) => AddressRanges.ToUInt128(network.BaseAddress.GetAddressBytes());
 
-    /// <summary>An address alone, a network with its length.</summary>
+    /// <summary>Formats a single address without a prefix length, and a network with one.</summary>
     public static string TextOf(IPNetwork network) =>
         network.PrefixLength == (network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? Bits4 : Bits6) ? $"{network.BaseAddress}" : $"{network}";
 
-    /// <summary>Reads an address or a network; null: it is none, or has bits behind its prefix.</summary>
+    /// <summary>Parses an address or a network. Returns null if the text is invalid or has host bits set.</summary>
     public static IPNetwork? Parse(string text) =>
         IPNetwork.TryParse(text, out var network) && network.BaseAddress.Equals(IPAddress.Parse(text.Split('/')[0])) ? network
-        : IPAddress.TryParse(text, out var address) && (address.AddressFamily == AddressFamily.InterNetworkV6 || text.Count(letter => letter == '.') == 3)
+        : IPAddress.TryParse(text, out var address) && (address.AddressFamily == AddressFamily.InterNetworkV6 || text.Count(character => character == '.') == 3)
             ? new IPNetwork(address, address.GetAddressBytes().Length * 8)
             : null;
 
-    /// <param name="length4">Of the network if it is one of IPv4.</param>
+    /// <param name="length4">The prefix length to use for an IPv4 network.</param>
     internal static IPNetwork Of(UInt128 number, int length4, int length6)
     {
         Span<byte> bytes = stackalloc byte[16];

@@ -3,8 +3,8 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Lines to a file that others rotate, in either way of logrotate(8): renamed and followed by <see cref="Reopen"/>, or copied and truncated; each
-/// write goes to what is then the file's end (O_APPEND).
+/// Writes lines to a file that is rotated externally. Both logrotate(8) methods work: rename followed by <see cref="Reopen"/>, and
+/// copytruncate, because every write appends (O_APPEND).
 /// </summary>
 public sealed class FileSink : ILogSink
 {
@@ -17,7 +17,7 @@ public sealed class FileSink : ILogSink
 
     public int Write(ReadOnlySpan<byte> line) => _current.Write(line);
 
-    /// <summary>Ends a batch, and the use of a file that was put aside.</summary>
+    /// <summary>Ends a batch and switches to the reopened file, if there is one.</summary>
     public int Flush()
     {
         var lost = _current.Flush();
@@ -30,7 +30,7 @@ public sealed class FileSink : ILogSink
         return lost;
     }
 
-    // The caller waits for the disk, the thread that writes lines takes the file over between two batches.
+    // The caller waits for the disk. The log thread switches to the new file between batches.
     public void Reopen() => Interlocked.Exchange(ref _next, Open(_path))?.Dispose();
 
     public void Dispose()

@@ -1,55 +1,58 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>What httplog says of a request beyond <see cref="SessionRecord"/>. Times in milliseconds; -1: it did not come to that.</summary>
+/// <summary>
+/// The httplog fields of a request that <see cref="SessionRecord"/> does not have. Times are in milliseconds; -1 means that the step was
+/// not reached.
+/// </summary>
 internal struct HttpRecord
 {
     /// <summary>From the first byte of the request's head to its last (TR).</summary>
-    public int Request;
+    public int RequestTime;
 
-    /// <summary>From the connection to the server to the last byte of the answer's head (Tr).</summary>
-    public int Answer;
+    /// <summary>From the server connection to the last byte of the response head (Tr).</summary>
+    public int ResponseTime;
 
-    /// <summary>Of the answer; -1: there was none.</summary>
+    /// <summary>The response status, or -1 if there was no response.</summary>
     public int Status;
 
-    /// <summary>The proxy itself answered, because a rule said so; HAProxy's termination L.</summary>
+    /// <summary>True if the proxy itself responded because of a rule (HAProxy termination code L).</summary>
     public bool IsLocal;
 
     public CookieFromClient ClientCookie;
     public CookieToClient ServerCookie;
 
-    /// <summary>The frontend has such captures, though the message may have none of the headers.</summary>
+    /// <summary>True if the frontend captures request headers, even if the message has none of them.</summary>
     public bool CapturesRequest;
-    public bool CapturesAnswer;
+    public bool CapturesResponse;
 
-    /// <summary>Bytes of text that go with the record: first the request line.</summary>
+    /// <summary>The length of the request line, the first part of the record's text.</summary>
     public int LineLength;
 
-    /// <summary>Then captured values of the request, with <see cref="RequestNote.Separator"/> between them.</summary>
-    public int RequestHeaders;
+    /// <summary>The length of the second part: the captured request headers, separated by <see cref="RequestLogText.Separator"/>.</summary>
+    public int RequestHeadersLength;
 
-    /// <summary>And of the answer.</summary>
-    public int AnswerHeaders;
+    /// <summary>The length of the third part: the captured response headers.</summary>
+    public int ResponseHeadersLength;
 
-    public readonly int TextLength => LineLength + RequestHeaders + AnswerHeaders;
+    public readonly int TextLength => LineLength + RequestHeadersLength + ResponseHeadersLength;
 }
 
-/// <summary>What the client's cookie of persistence was worth (HAProxy configuration.txt, section 8.5, third letter).</summary>
+/// <summary>The state of the client's persistence cookie (HAProxy configuration.txt, section 8.5, third character).</summary>
 internal enum CookieFromClient
 {
-    /// <summary>The backend has no persistence by cookie.</summary>
+    /// <summary>The backend does not use cookie persistence.</summary>
     NotUsed,
     None,
 
-    /// <summary>It names no server.</summary>
+    /// <summary>The cookie does not name a known server.</summary>
     Invalid,
 
-    /// <summary>Its server could not be had.</summary>
+    /// <summary>The cookie's server was unavailable.</summary>
     Down,
     Valid,
 }
 
-/// <summary>What was done with cookies in the answer (fourth letter).</summary>
+/// <summary>The action taken on the response's cookie (fourth character).</summary>
 internal enum CookieToClient
 {
     NotUsed,
@@ -57,7 +60,7 @@ internal enum CookieToClient
     Inserted,
 }
 
-/// <summary>HAProxy's letters for them.</summary>
+/// <summary>HAProxy's log characters for the cookie states.</summary>
 internal static class CookieCode
 {
     public static byte Letter(CookieFromClient cookie) => "-NIDV"u8[(int)cookie];

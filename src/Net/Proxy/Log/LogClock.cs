@@ -4,8 +4,8 @@ using System.Text;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Turns the loops' milliseconds into dates of the local time. Lines come in about the order of time, so the text of a second is made once and not
-/// for each line. Used by the log's thread.
+/// Formats loop times as local timestamps. Lines arrive roughly in time order, so the text is cached per second. Used only on the log's
+/// thread.
 /// </summary>
 internal sealed class LogClock
 {
@@ -16,17 +16,17 @@ internal sealed class LogClock
     private long _second = -1;
     private byte[] _text = [];
 
-    /// <summary>Takes the time of day; before each batch of lines, because it may be set anew.</summary>
+    /// <summary>Synchronizes with the wall clock. Called before each batch, because the clock may have been changed.</summary>
     public void Set(DateTimeOffset now, long ticks) => _offset = now.ToUnixTimeMilliseconds() - ticks;
 
-    /// <param name="ticks">As <see cref="Environment.TickCount64"/> counts.</param>
+    /// <param name="ticks">A value of <see cref="Environment.TickCount64"/>.</param>
     public long UnixSeconds(long ticks) => (ticks + _offset) / 1000;
 
-    /// <summary>Of the second.</summary>
+    /// <summary>Returns the milliseconds within the second.</summary>
     public int Milliseconds(long ticks) => (int)((ticks + _offset) % 1000);
 
-    /// <param name="milliseconds">As <see cref="Environment.TickCount64"/> counts.</param>
-    public void Append(ref LogText line, long milliseconds)
+    /// <param name="milliseconds">A value of <see cref="Environment.TickCount64"/>.</param>
+    public void Append(ref LogLineWriter line, long milliseconds)
     {
         (var second, var rest) = Math.DivRem(milliseconds + _offset, 1000);
         if (second != _second)

@@ -6,7 +6,7 @@ internal enum LogFlags
 {
     None = 0,
 
-    /// <summary><c>+Q</c>: the value stands in quotes.</summary>
+    /// <summary><c>+Q</c>: the value is enclosed in quotes.</summary>
     Quote = 1,
 
     /// <summary><c>+E</c>: a backslash or closing bracket in the value is preceded by a backslash (RFC 5424 section 6.3.3).</summary>

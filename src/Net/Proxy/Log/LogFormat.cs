@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// What a line of the session log says: text with HAProxy's variables (configuration.txt, section 8.2.6), <c>%{+Q}r</c> for one in quotes, <c>%{+Q}o</c> for
-/// all behind it, <c>%%</c> for a percent sign. Made once, used by the log's thread.
+/// The format of a session log line: text with HAProxy's variables (configuration.txt, section 8.2.6). <c>%{+Q}r</c> quotes one variable,
+/// <c>%{+Q}o</c> quotes all that follow, and <c>%%</c> is a percent sign. Parsed once and used on the log's thread.
 /// </summary>
 public sealed partial class LogFormat
 {
@@ -15,14 +15,14 @@ public sealed partial class LogFormat
     {
     }
 
-    /// <summary>HAProxy's httplog: what there is to say of a request.</summary>
+    /// <summary>HAProxy's httplog format, for requests.</summary>
     public static LogFormat Http { get; } =
         Parse("%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs %{+Q}r");
 
-    /// <summary>HAProxy's tcplog: what there is to say of a connection.</summary>
+    /// <summary>HAProxy's tcplog format, for connections.</summary>
     public static LogFormat Tcp { get; } = Parse("%ci:%cp [%t] %ft %b/%s %Tw/%Tc/%Tt %B %ts %ac/%fc/%bc/%sc/%rc %sq/%bq");
 
-    /// <summary>The variables that there are.</summary>
+    /// <summary>The names of the supported variables.</summary>
     public static IEnumerable<string> Names => LogVariables.Names;
 
     /// <exception cref="FormatException">A variable or flag is unknown.</exception>
@@ -69,9 +69,9 @@ public sealed partial class LogFormat
         return format;
     }
 
-    /// <summary>Writes a line. As in HAProxy a blank is left out behind another one, where a field between them says nothing.</summary>
-    /// <param name="text">What <see cref="HttpRecord"/> counts.</param>
-    internal void Append(ref LogText line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock)
+    /// <summary>Writes a line. As in HAProxy, the spaces around an empty field collapse into one.</summary>
+    /// <param name="text">The text whose lengths are in <see cref="HttpRecord"/>.</param>
+    internal void Append(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock)
     {
         foreach (var (literal, variable, flags) in _parts)
         {

@@ -7,7 +7,7 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Proxy;
 
-/// <summary>Lines to a stream, as standard output.</summary>
+/// <summary>Writes lines to a stream, such as standard output.</summary>
 public sealed class StreamSink(Stream stream) : ILogSink
 {
     private readonly BufferedStream _buffered = new(stream, 64 * 1024);
@@ -20,7 +20,7 @@ public sealed class StreamSink(Stream stream) : ILogSink
             _buffered.WriteByte((byte)'\n');
             return 0;
         }
-        catch (Exception e) when (IsLoss(e))
+        catch (Exception e) when (IsWriteFailure(e))
         {
             return 1;
         }
@@ -40,36 +40,36 @@ public sealed class StreamSink(Stream stream) : ILogSink
         {
             write();
         }
-        catch (Exception e) when (IsLoss(e))
+        catch (Exception e) when (IsWriteFailure(e))
         {
         }
     }
 
     // A full disk loses lines; it must not end the thread.
-    private static bool IsLoss(Exception e) => e is IOException or ObjectDisposedException;
+    private static bool IsWriteFailure(Exception e) => e is IOException or ObjectDisposedException;
 }
 
 /// <summary>
-/// Datagrams to a syslog daemon, by UDP or its local socket, in the form of RFC 3164, as HAProxy sends them. A datagram that does not go out at once
-/// is lost; a daemon that is not there now is tried again with the next line.
+/// Sends RFC 3164 datagrams to a syslog daemon over UDP or a local socket, as HAProxy does. A datagram that cannot be sent immediately is
+/// lost. An unreachable daemon is retried with the next line.
 /// </summary>
 public sealed class SyslogSink : ILogSink
 {
     private const int Informational = 6;    // RFC 3164 section 4.1.1, severity
-    private const int LongestLine = 1024;   // RFC 3164 section 4.1
+    private const int MaxLineLength = 1024;   // RFC 3164 section 4.1
     private const int LinesPerCall = 64;
 
     private readonly EndPoint _target;
     private readonly int _priority;
     private readonly string _tag;
-    private readonly DatagramBatch _batch = new(LinesPerCall, LongestLine);
-    private byte[] _start = [];
+    private readonly DatagramBatch _batch = new(LinesPerCall, MaxLineLength);
+    private byte[] _prefix = [];
     private long _second = -1;
     private Socket? _socket;
 
-    /// <param name="target">Address and port, or a socket in the file system.</param>
-    /// <param name="facility">0-23, RFC 3164 section 4.1.1; local0 is 16.</param>
-    /// <param name="host">Name of this node; left out on a local socket, where the daemon knows it.</param>
+    /// <param name="target">An IP endpoint or a Unix socket.</param>
+    /// <param name="facility">0-23 (RFC 3164 section 4.1.1); local0 is 16.</param>
+    /// <param name="host">The name of this node. Omitted on a local socket, where the daemon knows it.</param>
     public SyslogSink(EndPoint target, int facility, string host)
     {
         _target = target;
@@ -81,8 +81,8 @@ public sealed class SyslogSink : ILogSink
     public int Write(ReadOnlySpan<byte> line)
     {
         var lost = _batch.IsFull ? Flush() : 0;
-        var datagram = new LogText(_batch.Next);
-        datagram.Add(Start());
+        var datagram = new LogLineWriter(_batch.Next);
+        datagram.Add(GetPrefix());
         datagram.Add(line);
         _batch.Add(datagram.Written.Length);
         return lost;
@@ -94,7 +94,7 @@ public sealed class SyslogSink : ILogSink
         for (var at = 0; at < _batch.Count;)
         {
             if (!TryConnect())
-                return Drop(lost + _batch.Count - at);
+                return EndBatch(lost + _batch.Count - at);
             var sent = _batch.Send((int)_socket!.Handle, at);
             if (sent > 0)
             {
@@ -102,14 +102,14 @@ public sealed class SyslogSink : ILogSink
                 continue;
             }
 
-            // A full socket has room again for the next one; every other error may mean that the daemon has another socket now.
+            // A full socket is temporary. Any other error may mean that the daemon has recreated its socket.
             if (Marshal.GetLastPInvokeError() != Errno.Again)
                 Disconnect();
             at++;
             lost++;
         }
 
-        return Drop(lost);
+        return EndBatch(lost);
     }
 
     public void Dispose()
@@ -118,7 +118,7 @@ public sealed class SyslogSink : ILogSink
         _batch.Dispose();
     }
 
-    private int Drop(int lost)
+    private int EndBatch(int lost)
     {
         _batch.Clear();
         return lost;
@@ -131,17 +131,17 @@ public sealed class SyslogSink : ILogSink
     }
 
     /// <summary>Priority, date and tag: the same for all lines of a second.</summary>
-    private byte[] Start()
+    private byte[] GetPrefix()
     {
         var second = Environment.TickCount64 / 1000;
         if (second == _second)
-            return _start;
+            return _prefix;
         _second = second;
         var date = DateTime.Now.ToString("MMM d HH:mm:ss", CultureInfo.InvariantCulture);
-        // RFC 3164 section 4.1.2: a day below 10 has a blank before it.
+        // RFC 3164 section 4.1.2: a day below 10 is padded with a space.
         if (date[5] == ' ')
             date = date.Insert(4, " ");
-        return _start = Encoding.UTF8.GetBytes($"<{_priority}>{date} {_tag}");
+        return _prefix = Encoding.UTF8.GetBytes($"<{_priority}>{date} {_tag}");
     }
 
     private bool TryConnect()

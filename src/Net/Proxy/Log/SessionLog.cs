@@ -1,52 +1,54 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>Where log lines go. Called by the log's thread only; never throws.</summary>
+/// <summary>A destination for log lines. Called only on the log's thread; never throws.</summary>
 public interface ILogSink : IDisposable
 {
-    /// <summary>Takes one line, without its end. The bytes are the caller's again afterwards.</summary>
-    /// <returns>Lines that turned out to be undeliverable, this one or some before it; they are lost.</returns>
+    /// <summary>Writes one line, given without a line ending. The buffer is not retained.</summary>
+    /// <returns>The number of lines found to be lost, which may include earlier ones.</returns>
     int Write(ReadOnlySpan<byte> line);
 
-    /// <summary>The lines of a batch, which may be none, are complete, and leave now at the latest.</summary>
-    /// <returns>As <see cref="Write"/>.</returns>
+    /// <summary>Ends a batch, which may be empty, and sends its buffered lines.</summary>
+    /// <returns>See <see cref="Write"/>.</returns>
     int Flush();
 
-    /// <summary>What it writes to was put aside, as by logrotate(8): lines of later batches go to a new one. Called from any thread.</summary>
-    /// <exception cref="IOException">There is no new one; lines go where they went.</exception>
+    /// <summary>
+    /// Reopens the target after rotation, for example by logrotate(8). Later batches use the new target. Callable from any thread.
+    /// </summary>
+    /// <exception cref="IOException">The new target cannot be opened. The old one stays in use.</exception>
     void Reopen()
     {
     }
 }
 
 /// <summary>
-/// Turns the records of the loops into lines, on a thread of its own: a slow disk or a full socket delays and drops lines, never a session.
+/// Formats the loops' records as lines on its own thread. A slow disk or a full socket delays or drops lines, but never a session.
 /// </summary>
 public sealed class SessionLog : IDisposable
 {
-    // How long lines are collected, so that a burst costs one write; less while there are many, because a long batch would keep a loop from the
-    // processor that the two share for as long.
+    // Lines are batched so that a burst costs one write. The interval is shorter under load, because a long batch would keep a loop off a
+    // shared processor.
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(5);
     private const int BusyLines = 100;
 
-    // Records that a loop may be ahead, of about 250 bytes each, and the text of requests that goes with them: 3 MB a loop.
+    // The records that a loop may queue, about 250 bytes each, and their request text: 3 MB per loop.
     private const int Capacity = 8192;
     private const int TextCapacity = 1024 * 1024;
 
-    // A request line and captured headers at their longest, each of their bytes escaped, with the other fields: 8 kB are enough.
-    private const int LongestLine = 8 * 1024;
+    // Enough for the longest request line and captured headers with every byte escaped, plus the other fields.
+    private const int MaxLineLength = 8 * 1024;
 
     private readonly ILogSink _sink;
     private readonly ManualResetEvent _stop = new(false);
     private readonly Thread _thread;
     private readonly LogClock _clock = new();
-    private readonly byte[] _line = new byte[LongestLine];
-    private readonly byte[] _text = new byte[RequestNote.Size];
+    private readonly byte[] _line = new byte[MaxLineLength];
+    private readonly byte[] _text = new byte[RequestLogText.MaxLength];
     private volatile SessionRing[] _rings = [];
     private long _lost;
 
-    /// <param name="sink">Disposed of with the log.</param>
-    /// <param name="sample">Every how many-th session that ended well is logged, 1-1000000; those that did not always are.</param>
+    /// <param name="sink">Disposed together with the log.</param>
+    /// <param name="sample">One in this many successful sessions is logged, 1-1000000. Failed sessions are always logged.</param>
     public SessionLog(ILogSink sink, int sample = 1)
     {
         (_sink, Sample) = (sink, sample);
@@ -54,25 +56,25 @@ public sealed class SessionLog : IDisposable
         _thread.Start();
     }
 
-    /// <summary>As given.</summary>
+    /// <summary>The sampling interval passed to the constructor.</summary>
     public int Sample { get; }
 
-    /// <summary>Lines that nobody will ever read: a ring was full, or the sink did not take them.</summary>
+    /// <summary>Lines lost because a ring was full or the sink rejected them.</summary>
     public long Dropped => _rings.Sum(ring => ring.Dropped) + Volatile.Read(ref _lost);
 
-    /// <summary>Lines go to a new file from the next batch on, if they go to one; may take as long as a disk does, and no loop waits for it.</summary>
-    /// <exception cref="IOException">The new file cannot be opened; lines go into the old one.</exception>
+    /// <summary>Reopens the log file, if there is one, for the next batch. May block on the disk, but no loop waits for it.</summary>
+    /// <exception cref="IOException">The new file cannot be opened. The old one stays in use.</exception>
     public void Reopen() => _sink.Reopen();
 
-    /// <summary>A ring for one more loop.</summary>
-    internal SessionRing Open()
+    /// <summary>Creates the ring buffer for a loop.</summary>
+    internal SessionRing CreateRing()
     {
         var ring = new SessionRing(Capacity, TextCapacity);
         _rings = [.. _rings, ring];
         return ring;
     }
 
-    /// <summary>Writes what is there and ends.</summary>
+    /// <summary>Writes the remaining records and stops the thread.</summary>
     public void Dispose()
     {
         if (_stop.WaitOne(0))
@@ -94,7 +96,7 @@ public sealed class SessionLog : IDisposable
         while (!stopped);
     }
 
-    /// <summary>How many lines there were.</summary>
+    /// <summary>Writes all queued records and returns their number.</summary>
     private int WriteAll()
     {
         _clock.Set(DateTimeOffset.Now, Environment.TickCount64);
@@ -104,17 +106,17 @@ public sealed class SessionLog : IDisposable
             while (ring.TryTake(out var record, _text))
             {
                 lines++;
-                var line = new LogText(_line);
+                var line = new LogLineWriter(_line);
                 record.Format.Append(ref line, record, _text, _clock);
-                Lose(_sink.Write(line.Written));
+                CountLost(_sink.Write(line.Written));
             }
         }
 
-        Lose(_sink.Flush());
+        CountLost(_sink.Flush());
         return lines;
     }
 
-    private void Lose(int lines)
+    private void CountLost(int lines)
     {
         if (lines > 0)
             Volatile.Write(ref _lost, _lost + lines);

@@ -4,8 +4,8 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// What a log line says of an ended session or, in mode http, request. A value, so that writing one allocates nothing. Times in milliseconds;
-/// -1: it did not come to that.
+/// The log fields of an ended session or, in mode http, request. A struct, so logging allocates nothing. Times are in milliseconds; -1
+/// means that the step was not reached.
 /// </summary>
 internal struct SessionRecord
 {
@@ -14,19 +14,19 @@ internal struct SessionRecord
     public string Backend;
     public string Server;
 
-    /// <summary>The client speaks TLS with us.</summary>
+    /// <summary>True if the proxy terminates TLS for the client.</summary>
     public bool IsTls;
 
     /// <summary>When the session was accepted or, in mode http, the request began; by the system's coarse clock, <see cref="Environment.TickCount64"/>.</summary>
     public long Began;
 
-    /// <summary>Waited in queues (HAProxy Tw).</summary>
+    /// <summary>The time spent in queues (HAProxy Tw).</summary>
     public int Waited;
 
-    /// <summary>Took to connect, with all retries (Tc).</summary>
+    /// <summary>The time to connect, including retries (Tc).</summary>
     public int Connect;
 
-    /// <summary>From then to the end (Tt, in mode http Ta).</summary>
+    /// <summary>The total time (Tt; Ta in mode http).</summary>
     public int Total;
 
     /// <summary>From the server to the client.</summary>
@@ -42,19 +42,19 @@ internal struct SessionRecord
     public int ServerQueue;
     public int BackendQueue;
 
-    /// <summary>What the line says.</summary>
+    /// <summary>The format of the line.</summary>
     public LogFormat Format;
 
     /// <summary>Null: there was no server.</summary>
     public IPEndPoint? ServerEndpoint;
 
-    /// <summary>Of a request in mode http.</summary>
+    /// <summary>The fields of a request in mode http.</summary>
     public HttpRecord Http;
 
-    /// <summary>All but <see cref="Http"/> and what only the frontend knows.</summary>
+    /// <summary>Creates a record with all fields except <see cref="Http"/> and those that only the frontend knows.</summary>
     public static SessionRecord Of(Exchange exchange, SessionOutcome outcome, SessionPhase phase, long now) => new()
     {
-        Client = exchange.Session.Introduction.Source,
+        Client = exchange.Session.Endpoints.Source,
         Frontend = exchange.Session.Frontend.Name,
         Backend = (exchange.Backend ?? exchange.Session.Frontend.Backend).Name,
         Server = exchange.Server?.Name ?? "",
@@ -62,13 +62,13 @@ internal struct SessionRecord
         Format = exchange.Session.Frontend.Format,
         IsTls = exchange.Session.Frontend.Tls is not null,
         Began = exchange.Session.Accepted,
-        Waited = Span(exchange.Session.Accepted, exchange.Search.Assigned),
-        Connect = Span(exchange.Search.Assigned, exchange.Search.Connected),
-        Total = Span(exchange.Session.Accepted, now),
+        Waited = Elapsed(exchange.Session.Accepted, exchange.Search.Assigned),
+        Connect = Elapsed(exchange.Search.Assigned, exchange.Search.Connected),
+        Total = Elapsed(exchange.Session.Accepted, now),
         Bytes = exchange.Session.BytesOut,
         Outcome = outcome,
         Phase = phase,
-        OpenOfBackend = (int)(exchange.Backend?.Open ?? 0),
+        OpenOfBackend = (int)(exchange.Backend?.OpenSessions ?? 0),
         OpenOfServer = (int)(exchange.Server?.Load.Open ?? 0),
         Retries = exchange.Search.Retries,
         Redispatched = exchange.Search.Redispatched,
@@ -76,6 +76,6 @@ internal struct SessionRecord
         BackendQueue = exchange.Search.BackendQueue,
     };
 
-    /// <summary>Milliseconds from one time of the loop to another; -1 if it did not come to one of them.</summary>
-    public static int Span(long from, long to) => from < 0 || to < 0 ? -1 : (int)(to - from);
+    /// <summary>The milliseconds between two loop times, or -1 if either was not reached.</summary>
+    public static int Elapsed(long from, long to) => from < 0 || to < 0 ? -1 : (int)(to - from);
 }

@@ -1,11 +1,11 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Records from one loop to the log's thread. Bounded: when it is full the record is dropped and counted, because no log is worth a
-/// stalled loop. One thread writes, one reads.
+/// A bounded queue of records from one loop to the log's thread. When it is full, records are dropped and counted, so logging never stalls
+/// a loop. One thread writes and one reads.
 /// </summary>
-/// <param name="capacity">Records.</param>
-/// <param name="textCapacity">Bytes of text that belong to them.</param>
+/// <param name="capacity">The number of records.</param>
+/// <param name="textCapacity">The bytes of text for those records.</param>
 internal sealed class SessionRing(int capacity, int textCapacity = 1)
 {
     private readonly SessionRecord[] _records = new SessionRecord[capacity];
@@ -14,10 +14,10 @@ internal sealed class SessionRing(int capacity, int textCapacity = 1)
     private long _read;
     private long _dropped;
 
-    /// <summary>Records that found no room.</summary>
+    /// <summary>Records dropped because the ring was full.</summary>
     public long Dropped => Volatile.Read(ref _dropped);
 
-    /// <param name="text">As long as the record says.</param>
+    /// <param name="text">Must have the length that the record specifies.</param>
     public void Add(in SessionRecord record, ReadOnlySpan<byte> text = default)
     {
         if (_written - Volatile.Read(ref _read) == _records.Length || !_text.HasRoom(text.Length))

@@ -1,6 +1,8 @@
 namespace HaActors.Net.Proxy;
 
-/// <summary>HAProxy's two letters for how a session ended (configuration.txt, section 8.5): who ended it, and in which phase.</summary>
+/// <summary>
+/// HAProxy's two-character termination state (configuration.txt, section 8.5): the cause and the phase in which a session ended.
+/// </summary>
 public static class TerminationCode
 {
     public static string Of(SessionOutcome outcome, SessionPhase phase) => Texts[(int)outcome * Phases + (int)phase];
@@ -29,7 +31,7 @@ public static class TerminationCode
         _ => 'I',
     };
 
-    // HAProxy calls every failure to get a server one of the phase of connecting, also when there is none.
+    // HAProxy assigns every failure to get a server to the connect phase, even when there is no server.
     private static char Second(SessionOutcome outcome, SessionPhase phase) => outcome switch
     {
         SessionOutcome.ClientClosed or SessionOutcome.ServerClosed => '-',

@@ -1,8 +1,8 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// The bytes that belong to the records of a <see cref="SessionRing"/>, in the same order: a circle, so that a loop hands text to the log's thread
-/// without allocating. One thread writes, one reads.
+/// A ring buffer for the text of the records in a <see cref="SessionRing"/>, in the same order. It passes text from a loop to the log's
+/// thread without allocation. One thread writes and one reads.
 /// </summary>
 internal sealed class TextRing(int capacity)
 {
@@ -10,7 +10,7 @@ internal sealed class TextRing(int capacity)
     private long _written;
     private long _read;
 
-    /// <summary>Whether so many bytes find room. Asked before they are added.</summary>
+    /// <summary>True if the bytes fit. Check this before adding them.</summary>
     public bool HasRoom(int count) => _written - Volatile.Read(ref _read) + count <= _bytes.Length;
 
     public void Add(ReadOnlySpan<byte> text)
@@ -22,7 +22,7 @@ internal sealed class TextRing(int capacity)
         Volatile.Write(ref _written, _written + text.Length);
     }
 
-    /// <summary>Takes as many bytes as fit into a buffer.</summary>
+    /// <summary>Removes exactly as many bytes as the destination holds.</summary>
     public void Take(Span<byte> into)
     {
         var at = (int)(_read % _bytes.Length);

@@ -3,25 +3,25 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Finds the server name in a TLS ClientHello (RFC 8446 section 4.1.2, RFC 6066 section 3) without taking part in the handshake. Reads in
-/// place, without allocation; never looks beyond what it is given.
+/// Finds the server name in a TLS ClientHello (RFC 8446 section 4.1.2, RFC 6066 section 3) without taking part in the handshake. Parses in
+/// place without allocation and never reads beyond the input.
 /// </summary>
 internal static class ClientHello
 {
-    /// <summary>Longest name, RFC 1035 section 2.3.4.</summary>
-    public const int LongestName = 255;
+    /// <summary>RFC 1035 section 2.3.4.</summary>
+    public const int MaxNameLength = 255;
 
-    private const int RecordHead = 5;
+    private const int RecordHeaderLength = 5;
     private const byte Handshake = 22;
     private const byte ClientHelloType = 1;
     private const ushort ServerNameExtension = 0;
 
-    // RFC 8446 section 5.1: a record has at most 2^14 bytes; one that is longer is no TLS.
-    private const int LongestRecord = 1 << 14;
+    // RFC 8446 section 5.1: a record has at most 2^14 bytes. Anything longer is not TLS.
+    private const int MaxRecordLength = 1 << 14;
 
-    /// <summary>Reads the name.</summary>
-    /// <param name="name">Empty: the client names none.</param>
-    /// <returns><see cref="PrefaceState.Invalid"/>: not a ClientHello in one record.</returns>
+    /// <summary>Reads the server name.</summary>
+    /// <param name="name">Empty if the client sends none.</param>
+    /// <returns><see cref="PrefaceState.Invalid"/> if the input is not a ClientHello in a single record.</returns>
     public static PrefaceState Read(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> name)
     {
         name = default;
@@ -29,45 +29,45 @@ internal static class ClientHello
             return PrefaceState.Invalid;
         if (bytes.Length > 1 && bytes[1] != 3)
             return PrefaceState.Invalid;
-        if (bytes.Length < RecordHead)
+        if (bytes.Length < RecordHeaderLength)
             return PrefaceState.Incomplete;
         int record = BinaryPrimitives.ReadUInt16BigEndian(bytes[3..]);
-        if (record is 0 or > LongestRecord)
+        if (record is 0 or > MaxRecordLength)
             return PrefaceState.Invalid;
-        if (bytes.Length > RecordHead && bytes[RecordHead] != ClientHelloType)
+        if (bytes.Length > RecordHeaderLength && bytes[RecordHeaderLength] != ClientHelloType)
             return PrefaceState.Invalid;
-        if (bytes.Length < RecordHead + record)
+        if (bytes.Length < RecordHeaderLength + record)
             return PrefaceState.Incomplete;
 
-        var hello = new Cursor(bytes.Slice(RecordHead, record));
+        var hello = new Cursor(bytes.Slice(RecordHeaderLength, record));
         // Type and length, version, random; then session, cipher suites and compression methods, each with its length before it.
-        if (!hello.Skip(4) || !hello.Skip(2 + 32))
+        if (!hello.TrySkip(4) || !hello.TrySkip(2 + 32))
             return PrefaceState.Invalid;
-        if (!hello.Take(1, out _) || !hello.Take(2, out _) || !hello.Take(1, out _))
+        if (!hello.TryReadVector(1, out _) || !hello.TryReadVector(2, out _) || !hello.TryReadVector(1, out _))
             return PrefaceState.Invalid;
         if (hello.IsEmpty)
             return PrefaceState.Complete;
-        if (!hello.Take(2, out var extensions))
+        if (!hello.TryReadVector(2, out var extensions))
             return PrefaceState.Invalid;
-        return Find(extensions, out name);
+        return FindServerName(extensions, out name);
     }
 
-    private static PrefaceState Find(ReadOnlySpan<byte> extensions, out ReadOnlySpan<byte> name)
+    private static PrefaceState FindServerName(ReadOnlySpan<byte> extensions, out ReadOnlySpan<byte> name)
     {
         name = default;
         var list = new Cursor(extensions);
         while (!list.IsEmpty)
         {
-            if (!list.Number(out var type) || !list.Take(2, out var body))
+            if (!list.TryReadUInt16(out var type) || !list.TryReadVector(2, out var body))
                 return PrefaceState.Invalid;
             if (type != ServerNameExtension)
                 continue;
             var names = new Cursor(body);
-            if (!names.Take(2, out var entries))
+            if (!names.TryReadVector(2, out var entries))
                 return PrefaceState.Invalid;
             var entry = new Cursor(entries);
-            // The only type of name there is: host_name, 0.
-            if (!entry.Skip(1) || !entry.Take(2, out name) || entries[0] != 0 || name.Length is 0 or > LongestName)
+            // The only defined name type is host_name (0).
+            if (!entry.TrySkip(1) || !entry.TryReadVector(2, out name) || entries[0] != 0 || name.Length is 0 or > MaxNameLength)
                 return PrefaceState.Invalid;
             return PrefaceState.Complete;
         }
@@ -81,7 +81,7 @@ internal static class ClientHello
 
         public readonly bool IsEmpty => _rest.IsEmpty;
 
-        public bool Skip(int count)
+        public bool TrySkip(int count)
         {
             if (_rest.Length < count)
                 return false;
@@ -89,7 +89,7 @@ internal static class ClientHello
             return true;
         }
 
-        public bool Number(out ushort value)
+        public bool TryReadUInt16(out ushort value)
         {
             value = 0;
             if (_rest.Length < 2)
@@ -99,8 +99,8 @@ internal static class ClientHello
             return true;
         }
 
-        /// <summary>What follows its own length in one or two bytes.</summary>
-        public bool Take(int lengthBytes, out ReadOnlySpan<byte> taken)
+        /// <summary>Reads a field with a length prefix of one or two bytes.</summary>
+        public bool TryReadVector(int lengthBytes, out ReadOnlySpan<byte> taken)
         {
             taken = default;
             if (_rest.Length < lengthBytes)

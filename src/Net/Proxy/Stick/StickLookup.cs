@@ -5,19 +5,19 @@ using HaActors.Net.Proxy.Http;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// The key of one session or request after another in its backend's stick table, and the server that the table names. Used by the loop's thread.
+/// Holds the stick table key of a session or request, and the server stored for it. Reused for successive lookups on the loop's thread.
 /// </summary>
 internal sealed class StickLookup
 {
-    private readonly byte[] _key = new byte[StickText.LongestKey];
-    private int _length;        // 0: there is none
-    private bool _isDue;        // the table is to be told anew which server it is
+    private readonly byte[] _key = new byte[StickKeyCodec.MaxKeyLength];
+    private int _length;        // 0 if there is no key
+    private bool _needsRefresh;        // the entry must be written again, even for the same server
 
-    /// <summary>The server that the table names; null: none.</summary>
+    /// <summary>The server stored for the key, or null.</summary>
     public LoopServer? Server { get; private set; }
 
-    /// <summary>Reads the key and looks for its server.</summary>
-    /// <param name="head">Null: mode tcp, where there is only the client's address.</param>
+    /// <summary>Reads the key and looks up its server.</summary>
+    /// <param name="head">Null in mode tcp, where only the client's address is available.</param>
     public void Find(LoopBackend backend, in SocketName client, RequestHead? head, ReadOnlySpan<byte> bytes)
     {
         (Server, _length) = (null, 0);
@@ -26,11 +26,11 @@ internal sealed class StickLookup
         var key = _key.AsSpan(0, table.KeyLength);
         if (table.Settings.On == StickKey.Source)
         {
-            StickText.WriteAddress(client.AddressBytes, key);
+            StickKeyCodec.WriteAddress(client.AddressBytes, key);
         }
         else if (head is not null && table.Key.TryRead(head, bytes, out var value) && !value.IsEmpty)
         {
-            StickText.WriteValue(value, key);
+            StickKeyCodec.WriteValue(value, key);
         }
         else
         {
@@ -38,15 +38,15 @@ internal sealed class StickLookup
         }
 
         _length = key.Length;
-        Server = backend.BoundByKey(key, out _isDue);
+        Server = backend.FindByStickKey(key, out _needsRefresh);
     }
 
-    /// <summary>It has come to a server: tells the table if it does not know, or has not heard it for long.</summary>
-    public void Note(LoopServer server)
+    /// <summary>Stores the server that was used, if the entry is missing, different or due for a refresh.</summary>
+    public void RecordServer(LoopServer server)
     {
-        if (_length == 0 || (!_isDue && ReferenceEquals(Server, server)))
+        if (_length == 0 || (!_needsRefresh && ReferenceEquals(Server, server)))
             return;
-        (_isDue, Server) = (false, server);
+        (_needsRefresh, Server) = (false, server);
         server.Backend.Bind(_key.AsSpan(0, _length), server);
     }
 }

@@ -6,39 +6,39 @@ using HaActors.Net.Proxy.Http;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Which server a key was sent to, so that it is sent there again. One per backend, used by all loops at once without a lock: each bucket of
-/// eight places has a version that is odd while somebody writes. A reader that meets a writer looks again; a writer that meets another gives
-/// up after a few tries, which costs one key its renewal until its next session. Of a fixed size: of the places that a key may have, the one
-/// that was used longest ago goes first. Allocates nothing for its loops.
+/// Maps keys to the servers they were last sent to. There is one table per backend, used by all loops concurrently without locks. Each
+/// bucket of eight slots has a version that is odd during a write (a seqlock). A reader that meets a writer retries. A writer that meets
+/// another gives up after a few tries, which delays that key's refresh until its next session. The size is fixed; a full bucket evicts its
+/// least recently used entry. Allocates nothing on the loops.
 /// </summary>
 /// <remarks>
-/// Of two notes of one key the later counts, and of two at the same millisecond that of the server whose name comes last: so the order in which
-/// nodes hear of each other's does not matter. A change of servers is always later than what it replaces, whatever the clocks say,
-/// unless they are more than a life apart: an entry from further ahead counts as from a life ahead, so that it expires.
+/// The later of two updates of a key wins. Within the same millisecond, the server whose name sorts last wins. The order in which nodes
+/// receive updates therefore does not matter. A change of server is always stamped later than the entry it replaces, unless the clocks
+/// differ by more than one lifetime. Timestamps further in the future are capped at one lifetime ahead, so that they expire.
 /// </remarks>
 internal sealed class StickTable
 {
     private const int Ways = 8;
-    private const int Tries = 64;
+    private const int MaxSpins = 64;
     private const int WordBits = 64;
 
-    // Buckets fill unevenly: with so many places for each entry, less than 1 % are forgotten before the table is full.
-    private const int PlacesPerEntry = 2;
+    // Buckets fill unevenly. With this many slots per entry, fewer than 1% are evicted before the table is full.
+    private const int SlotsPerEntry = 2;
 
-    // A key that comes again has its entry renewed, and told to the other nodes, after this part of its life: not with every session.
-    private const int RenewalsPerLife = 8;
+    // An entry is refreshed and replicated only after this fraction of its lifetime, not for every session.
+    private const int RefreshesPerLifetime = 8;
 
-    // Servers of one backend that entries can name; a peer must not fill our memory.
-    private const int MostServers = 4096;
+    // Limits the distinct server names per backend, so that a peer cannot exhaust memory.
+    private const int MaxServers = 4096;
 
     private readonly int _keyLength;
     private readonly int _buckets;
     private readonly byte[] _keys;
-    private readonly Place[] _places;
+    private readonly Slot[] _slots;
     private readonly int[] _versions;
-    private readonly ulong[] _changed;      // a bit for each bucket with notes that were not taken
-    private readonly long _life;
-    private readonly Lock _naming = new();
+    private readonly ulong[] _changed;      // a bit for each bucket with uncollected changes
+    private readonly long _lifetime;
+    private readonly Lock _serversLock = new();
     private ImmutableArray<string> _servers = [];
     private int _takeFrom;
 
@@ -46,145 +46,147 @@ internal sealed class StickTable
     {
         Settings = settings;
         Key = new RequestKey(settings.On, settings.Name);
-        _keyLength = StickText.KeyLength(settings);
-        _buckets = Math.Max(1, settings.Size * PlacesPerEntry / Ways);
+        _keyLength = StickKeyCodec.KeyLength(settings);
+        _buckets = Math.Max(1, settings.Size * SlotsPerEntry / Ways);
         _versions = new int[_buckets];
-        _places = new Place[_buckets * Ways];
-        _keys = new byte[_places.Length * (long)_keyLength];
+        _slots = new Slot[_buckets * Ways];
+        _keys = new byte[_slots.Length * (long)_keyLength];
         _changed = new ulong[(_buckets + WordBits - 1) / WordBits];
-        _life = (long)settings.Expire.TotalMilliseconds;
+        _lifetime = (long)settings.Expire.TotalMilliseconds;
     }
 
     public StickSettings Settings { get; }
 
-    /// <summary>For clients that are told apart by more than their address.</summary>
+    /// <summary>Reads the key of clients that are identified by a header or cookie.</summary>
     public RequestKey Key { get; }
 
-    /// <summary>Bytes of a key.</summary>
+    /// <summary>The key length in bytes.</summary>
     public int KeyLength => _keyLength;
 
     /// <summary>The clock of all entries: milliseconds since 1970.</summary>
     public static long UnixNow => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
-    /// <summary>Number of a server in this table, given to it now if it has none; -1: there are too many.</summary>
-    public int NumberOf(string server)
+    /// <summary>Returns a server's number in this table, assigning one if necessary. Returns -1 if there are too many servers.</summary>
+    public int GetOrAddServerId(string server)
     {
         var known = _servers.IndexOf(server);
         if (known >= 0)
             return known;
-        lock (_naming)
+        lock (_serversLock)
         {
             known = _servers.IndexOf(server);
             if (known >= 0)
                 return known;
-            if (_servers.Length == MostServers)
+            if (_servers.Length == MaxServers)
                 return -1;
             _servers = _servers.Add(server);
             return _servers.Length - 1;
         }
     }
 
-    /// <summary>Number of the key's server; -1: it has none.</summary>
-    /// <param name="isDue">Whether <see cref="Put"/> of the same server would change anything.</param>
-    public int Find(ReadOnlySpan<byte> key, long now, out bool isDue)
+    /// <summary>Returns the number of the key's server, or -1.</summary>
+    /// <param name="needsRefresh">True if calling <see cref="Put"/> with the same server would update the entry.</param>
+    public int Find(ReadOnlySpan<byte> key, long now, out bool needsRefresh)
     {
-        isDue = true;
+        needsRefresh = true;
         var bucket = BucketOf(key);
-        for (var i = 0; i < Tries; i++)
+        for (var i = 0; i < MaxSpins; i++)
         {
             var version = Volatile.Read(ref _versions[bucket]);
             if ((version & 1) != 0)
                 continue;
-            (var server, var used) = PlaceOf(bucket, key) is var place and >= 0 ? (_places[place].Server, _places[place].Used) : (-1, 0);
+            (var server, var used) = FindSlot(bucket, key) is var slot and >= 0 ? (_slots[slot].Server, _slots[slot].Used) : (-1, 0);
             Interlocked.MemoryBarrier();
             if (Volatile.Read(ref _versions[bucket]) != version)
                 continue;
             if (!IsAlive(used, now))
                 return -1;
-            isDue = IsDue(used, now);
+            needsRefresh = NeedsRefresh(used, now);
             return server;
         }
 
         return -1;
     }
 
-    /// <summary>Notes that a key is with a server.</summary>
+    /// <summary>Stores a key's server.</summary>
     public void Put(ReadOnlySpan<byte> key, int server, long now)
     {
         var bucket = BucketOf(key);
         if (!TryLock(bucket))
             return;
-        var found = PlaceOf(bucket, key);
-        var place = found >= 0 ? found : Oldest(bucket, now);
-        ref var entry = ref _places[place];
+        var found = FindSlot(bucket, key);
+        var slot = found >= 0 ? found : FindOldestSlot(bucket, now);
+        ref var entry = ref _slots[slot];
         var isOther = found < 0 || entry.Server != server;
-        if (isOther || IsDue(entry.Used, now))
+        if (isOther || NeedsRefresh(entry.Used, now))
         {
-            var used = found >= 0 && !IsAhead(entry.Used, now) ? Math.Max(now, entry.Used + 1) : now;
-            key.CopyTo(KeyAt(place));
-            entry = new Place { Server = server, Used = used, IsChanged = true };
+            var used = found >= 0 && !IsTooFarInFuture(entry.Used, now) ? Math.Max(now, entry.Used + 1) : now;
+            key.CopyTo(KeyAt(slot));
+            entry = new Slot { Server = server, Used = used, IsChanged = true };
             Interlocked.Or(ref _changed[bucket / WordBits], 1UL << (bucket % WordBits));
         }
 
         Unlock(bucket);
     }
 
-    /// <summary>Takes in what another node has noted, if it is later; it is not told on.</summary>
-    /// <returns>False: it is no entry of such a table.</returns>
+    /// <summary>Stores another node's entry if it is newer. Merged entries are not replicated further.</summary>
+    /// <returns>False if the key is invalid for this table.</returns>
     public bool Merge(StickEntry entry, long now)
     {
         Span<byte> key = stackalloc byte[_keyLength];
-        if (!StickText.TryRead(entry.Key, Settings, key))
+        if (!StickKeyCodec.TryRead(entry.Key, Settings, key))
             return false;
-        var used = Math.Min(entry.UsedUnixMs, now + _life);
-        if (used <= 0 || used + _life <= now)
+        var used = Math.Min(entry.UsedUnixMs, now + _lifetime);
+        if (used <= 0 || used + _lifetime <= now)
             return true;
-        var server = NumberOf(entry.Server);
+        var server = GetOrAddServerId(entry.Server);
         var bucket = BucketOf(key);
         if (server < 0 || !TryLock(bucket))
             return true;
-        var found = PlaceOf(bucket, key);
-        var place = found >= 0 ? found : Oldest(bucket, now);
-        ref var known = ref _places[place];
+        var found = FindSlot(bucket, key);
+        var slot = found >= 0 ? found : FindOldestSlot(bucket, now);
+        ref var known = ref _slots[slot];
         var isLater = used != known.Used
-            ? used > known.Used || IsAhead(known.Used, now)
+            ? used > known.Used || IsTooFarInFuture(known.Used, now)
             : found >= 0 && string.CompareOrdinal(entry.Server, _servers[known.Server]) > 0;
         if (isLater)
         {
-            key.CopyTo(KeyAt(place));
-            known = new Place { Server = server, Used = used };
+            key.CopyTo(KeyAt(slot));
+            known = new Slot { Server = server, Used = used };
         }
 
         Unlock(bucket);
         return true;
     }
 
-    /// <summary>Adds what was noted here since the last call to a list, about <paramref name="most"/> at once; the rest follows with the next call.</summary>
-    public void TakeChanges(string backend, int most, long now, List<StickEntry> into)
+    /// <summary>
+    /// Adds the local changes since the last call to a list, up to about <paramref name="max"/> entries. The next call returns the rest.
+    /// </summary>
+    public void TakeChanges(string backend, int max, long now, List<StickEntry> into)
     {
-        for (var i = 0; i < _changed.Length && into.Count < most; i++)
+        for (var i = 0; i < _changed.Length && into.Count < max; i++)
         {
             var word = _takeFrom;
             _takeFrom = (_takeFrom + 1) % _changed.Length;
             for (var bits = Interlocked.Exchange(ref _changed[word], 0); bits != 0; bits &= bits - 1)
-                TakeBucket(backend, (word * WordBits) + BitOperations.TrailingZeroCount(bits), now, into);
+                CollectBucketChanges(backend, (word * WordBits) + BitOperations.TrailingZeroCount(bits), now, into);
         }
     }
 
-    /// <summary>Adds entries to a list, from a place on.</summary>
-    /// <returns>The place to go on from; -1: there are no more.</returns>
-    public int Read(string backend, int from, int most, long now, List<StickEntry> into)
+    /// <summary>Adds entries to a list, starting at a slot.</summary>
+    /// <returns>The slot to continue from, or -1 at the end.</returns>
+    public int Read(string backend, int from, int max, long now, List<StickEntry> into)
     {
         for (var bucket = from / Ways; bucket < _buckets; bucket++)
         {
-            if (into.Count + Ways > most)
+            if (into.Count + Ways > max)
                 return bucket * Ways;
             if (!TryLock(bucket))
                 continue;
-            for (var place = bucket * Ways; place < (bucket + 1) * Ways; place++)
+            for (var slot = bucket * Ways; slot < (bucket + 1) * Ways; slot++)
             {
-                if (IsAlive(place, now))
-                    into.Add(EntryAt(backend, place));
+                if (IsAlive(slot, now))
+                    into.Add(EntryAt(backend, slot));
             }
 
             Unlock(bucket);
@@ -197,16 +199,16 @@ internal sealed class StickTable
     public int Count(long now)
     {
         var count = 0;
-        for (var place = 0; place < _places.Length; place++)
+        for (var slot = 0; slot < _slots.Length; slot++)
         {
-            if (IsAlive(place, now))
+            if (IsAlive(slot, now))
                 count++;
         }
 
         return count;
     }
 
-    private void TakeBucket(string backend, int bucket, long now, List<StickEntry> into)
+    private void CollectBucketChanges(string backend, int bucket, long now, List<StickEntry> into)
     {
         if (!TryLock(bucket))
         {
@@ -214,50 +216,50 @@ internal sealed class StickTable
             return;
         }
 
-        for (var place = bucket * Ways; place < (bucket + 1) * Ways; place++)
+        for (var slot = bucket * Ways; slot < (bucket + 1) * Ways; slot++)
         {
-            if (!_places[place].IsChanged)
+            if (!_slots[slot].IsChanged)
                 continue;
-            _places[place].IsChanged = false;
-            if (IsAlive(place, now))
-                into.Add(EntryAt(backend, place));
+            _slots[slot].IsChanged = false;
+            if (IsAlive(slot, now))
+                into.Add(EntryAt(backend, slot));
         }
 
         Unlock(bucket);
     }
 
-    private bool IsDue(long used, long now) => now - used >= _life / RenewalsPerLife || IsAhead(used, now);
+    private bool NeedsRefresh(long used, long now) => now - used >= _lifetime / RefreshesPerLifetime || IsTooFarInFuture(used, now);
 
-    private bool IsAlive(int place, long now) => IsAlive(_places[place].Used, now);
+    private bool IsAlive(int slot, long now) => IsAlive(_slots[slot].Used, now);
 
-    private bool IsAlive(long used, long now) => used != 0 && used + _life > now && !IsAhead(used, now);
+    private bool IsAlive(long used, long now) => used != 0 && used + _lifetime > now && !IsTooFarInFuture(used, now);
 
-    // Noted by a clock that was fast by more than a life: it would live until the clocks are there.
-    private bool IsAhead(long used, long now) => used - _life > now;
+    // Written by a clock more than one lifetime fast. The entry would otherwise live until this clock caught up.
+    private bool IsTooFarInFuture(long used, long now) => used - _lifetime > now;
 
-    private StickEntry EntryAt(string backend, int place) =>
-        new(backend, StickText.Of(KeyAt(place), Settings), _servers[_places[place].Server], _places[place].Used);
+    private StickEntry EntryAt(string backend, int slot) =>
+        new(backend, StickKeyCodec.Format(KeyAt(slot), Settings), _servers[_slots[slot].Server], _slots[slot].Used);
 
-    private int PlaceOf(int bucket, ReadOnlySpan<byte> key)
+    private int FindSlot(int bucket, ReadOnlySpan<byte> key)
     {
-        for (var place = bucket * Ways; place < (bucket + 1) * Ways; place++)
+        for (var slot = bucket * Ways; slot < (bucket + 1) * Ways; slot++)
         {
-            if (_places[place].Used != 0 && KeyAt(place).SequenceEqual(key))
-                return place;
+            if (_slots[slot].Used != 0 && KeyAt(slot).SequenceEqual(key))
+                return slot;
         }
 
         return -1;
     }
 
-    private int Oldest(int bucket, long now)
+    private int FindOldestSlot(int bucket, long now)
     {
         var oldest = bucket * Ways;
-        for (var place = oldest; place < (bucket + 1) * Ways; place++)
+        for (var slot = oldest; slot < (bucket + 1) * Ways; slot++)
         {
-            if (IsAhead(_places[place].Used, now))
-                return place;
-            if (_places[place].Used < _places[oldest].Used)
-                oldest = place;
+            if (IsTooFarInFuture(_slots[slot].Used, now))
+                return slot;
+            if (_slots[slot].Used < _slots[oldest].Used)
+                oldest = slot;
         }
 
         return oldest;
@@ -265,7 +267,7 @@ internal sealed class StickTable
 
     private bool TryLock(int bucket)
     {
-        for (var i = 0; i < Tries; i++)
+        for (var i = 0; i < MaxSpins; i++)
         {
             var version = Volatile.Read(ref _versions[bucket]);
             if ((version & 1) == 0 && Interlocked.CompareExchange(ref _versions[bucket], version + 1, version) == version)
@@ -277,14 +279,14 @@ internal sealed class StickTable
 
     private void Unlock(int bucket) => Volatile.Write(ref _versions[bucket], _versions[bucket] + 1);
 
-    private Span<byte> KeyAt(int place) => _keys.AsSpan(place * _keyLength, _keyLength);
+    private Span<byte> KeyAt(int slot) => _keys.AsSpan(slot * _keyLength, _keyLength);
 
     private int BucketOf(ReadOnlySpan<byte> key) => (int)(StableHash.Of(key) % (ulong)_buckets);
 
-    private struct Place
+    private struct Slot
     {
-        public long Used;       // milliseconds since 1970; 0: the place is free
+        public long Used;       // Unix milliseconds; 0 if the slot is free
         public int Server;
-        public bool IsChanged;  // noted here and not taken yet
+        public bool IsChanged;  // changed locally and not yet collected
     }
 }

@@ -26,7 +26,7 @@ internal sealed class ClientAuthPolicy
         {
             _trust = OpenSsl.NewContext(server: true);
             hash.AppendData(settings.IsRequired ? "\0required\0"u8 : "\0optional\0"u8);
-            Load(frontend, hash, caFile, () => OpenSsl.TrustAuthorities(_trust, caFile, namesThem: true));
+            Load(frontend, hash, caFile, () => OpenSsl.LoadTrustedCas(_trust, caFile, sendCaNames: true));
             if (settings.CrlFile is { } crlFile)
                 Load(frontend, hash, crlFile, () => OpenSsl.UseRevocationLists(_trust, crlFile));
         }

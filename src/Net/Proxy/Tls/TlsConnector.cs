@@ -4,10 +4,12 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Proxy.Tls;
 
-/// <summary>How a backend's servers are spoken to by TLS. Shared by all loops; lives as long as a pool or a session holds it.</summary>
+/// <summary>
+/// The TLS client configuration for a backend's servers. Shared by all loops; lives as long as a pool or session references it.
+/// </summary>
 internal sealed class TlsConnector
 {
-    /// <param name="backend">Name, for the error.</param>
+    /// <param name="backend">The backend's name, for error messages.</param>
     /// <exception cref="ListenException">A file cannot be used.</exception>
     public TlsConnector(string backend, TlsServerSettings settings)
     {
@@ -15,7 +17,7 @@ internal sealed class TlsConnector
         Context = OpenSsl.NewContext(server: false);
         OpenSsl.SetOptions(Context, OpenSsl.NoRenegotiation | OpenSsl.TolerateTruncation);
         OpenSsl.SetMinimumVersion(Context, (int)settings.Minimum);
-        OpenSsl.KeepNoSessions(Context);
+        OpenSsl.DisableSessionCache(Context);
         if (OpenSsl.UseAlgorithms(Context, settings.Algorithms) is { } unsupported)
             throw new ListenException($"ha.backends.{backend}.tls: ciphers, ciphersuites or groups: {unsupported}", Errno.Invalid);
         if (settings.Protocols.Length > 0)
@@ -25,7 +27,7 @@ internal sealed class TlsConnector
         if (!settings.Verify)
             return;
         OpenSsl.SetVerify(Context, OpenSsl.VerifyPeer);
-        if (OpenSsl.TrustAuthorities(Context, settings.CaFile, namesThem: false) is { } reason)
+        if (OpenSsl.LoadTrustedCas(Context, settings.CaFile, sendCaNames: false) is { } reason)
             throw new ListenException($"ha.backends.{backend}.tls.ca-file = {settings.CaFile}: {reason}", Errno.Invalid);
         if (settings.CrlFile is { } crlFile && OpenSsl.UseRevocationLists(Context, crlFile) is { } unusable)
             throw new ListenException($"ha.backends.{backend}.tls.crl-file = {crlFile}: {unusable}", Errno.Invalid);

@@ -4,8 +4,8 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy.Tls;
 
 /// <summary>
-/// One server as a loop speaks TLS with it. Remembers the last session that may be resumed, which saves the server a signature for
-/// each connection (RFC 8446 section 2.2). Used by one thread.
+/// A loop's TLS client state for one server. It caches the last resumable session, which saves the server a signature per connection (RFC
+/// 8446 section 2.2). Used by one thread.
 /// </summary>
 internal sealed class TlsPeer
 {
@@ -14,7 +14,7 @@ internal sealed class TlsPeer
     private readonly string? _verifiedName;
     private nint _session;
 
-    /// <param name="host">As configured: a name, or an address.</param>
+    /// <param name="host">The configured host name or address.</param>
     public TlsPeer(TlsConnector connector, string host)
     {
         _connector = connector;
@@ -31,15 +31,17 @@ internal sealed class TlsPeer
 
     public TlsConnector Connector => _connector;
 
-    /// <summary>TLS on a connected socket; 0: no memory. The caller keeps this object until it has freed it.</summary>
+    /// <summary>
+    /// Starts TLS on a connected socket. Returns 0 if out of memory. The caller must keep this object alive until it frees the result.
+    /// </summary>
     public nint Connect(int fd) => OpenSsl.Connect(_connector.Context, fd, _serverName, _verifiedName, _session);
 
     /// <summary>Remembers the session of a connection that is about to be freed, if it can be resumed.</summary>
-    public void Keep(nint connection)
+    public void SaveSession(nint connection)
     {
-        // What has just failed may be at fault for it.
-        var session = OpenSsl.IsComplete(connection) ? OpenSsl.TakeSession(connection) : 0;
-        if (session == 0 && OpenSsl.IsComplete(connection))
+        // After a failed handshake, discard the cached session, which may have caused the failure.
+        var session = OpenSsl.IsHandshakeComplete(connection) ? OpenSsl.TakeSession(connection) : 0;
+        if (session == 0 && OpenSsl.IsHandshakeComplete(connection))
             return;
         if (_session != 0)
             OpenSsl.FreeSession(_session);

@@ -7,13 +7,13 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy.Tls;
 
 /// <summary>
-/// The certificates of a frontend, ready for handshakes. Shared by all loops; lives as long as a frontend or a session holds it, so
-/// that new certificates take the place of old ones under open sessions.
+/// A frontend's certificates, ready for handshakes. Shared by all loops. It lives as long as a frontend or session references it, so
+/// certificates can be replaced while sessions are open.
 /// </summary>
 internal sealed unsafe class TlsTerminator
 {
     private const int Accepted = 0;         // SSL_TLSEXT_ERR_OK
-    private const int NothingSaid = 3;      // SSL_TLSEXT_ERR_NOACK
+    private const int NoAck = 3;      // SSL_TLSEXT_ERR_NOACK
     private const int InternalError = 80;       // alerts: RFC 8446 section 6
     private const int UnrecognizedName = 112;
 
@@ -29,7 +29,7 @@ internal sealed unsafe class TlsTerminator
     private readonly bool _isStrict;
     private GCHandle _self;
 
-    /// <param name="frontend">Name, for the error.</param>
+    /// <param name="frontend">The frontend's name, for error messages.</param>
     /// <exception cref="ListenException">A file cannot be used.</exception>
     public TlsTerminator(string frontend, TlsBindSettings settings, TicketKeyRing ticketKeys)
     {
@@ -67,7 +67,7 @@ internal sealed unsafe class TlsTerminator
         }
     }
 
-    // The last session that was made with the contexts has ended, or nobody ever used them.
+    // Runs after the last session that used the contexts has ended, or if they were never used.
     ~TlsTerminator()
     {
         foreach (var context in _contexts)
@@ -79,7 +79,9 @@ internal sealed unsafe class TlsTerminator
     /// <summary>Whether client authentication depends on the server name.</summary>
     public bool AuthenticatesByName => _policies.Length > 1;
 
-    /// <summary>TLS on an accepted socket; 0: no memory. The caller keeps this object until it has freed it.</summary>
+    /// <summary>
+    /// Starts TLS on an accepted socket. Returns 0 if out of memory. The caller must keep this object alive until it frees the result.
+    /// </summary>
     public nint Accept(int fd) => OpenSsl.Accept(_contexts[0], fd);
 
     /// <param name="serverName">Empty if there is none.</param>
@@ -101,7 +103,7 @@ internal sealed unsafe class TlsTerminator
         if (!settings.PrefersClientCiphers)
             OpenSsl.SetOptions(context, OpenSsl.ServerPreference);
         OpenSsl.SetMinimumVersion(context, (int)settings.Minimum);
-        OpenSsl.KeepNoSessions(context);
+        OpenSsl.DisableSessionCache(context);
         // Only for a list that the operator wrote: DHE is slow, and OpenSSL's default list would offer it to every client.
         if (settings.Algorithms.Ciphers.Length > 0)
             OpenSsl.UseAutomaticDhParameters(context);
@@ -120,7 +122,7 @@ internal sealed unsafe class TlsTerminator
 
     /// <summary>Selects the certificates and the client authentication for the name in a ClientHello.</summary>
     /// <returns>0, or the alert that ends the handshake.</returns>
-    private int Select(nint connection)
+    private int SelectForServerName(nint connection)
     {
         // The second ClientHello after a HelloRetryRequest must not switch to another name's policy.
         if (OpenSsl.GetConnectionData(connection) != 0)
@@ -138,7 +140,7 @@ internal sealed unsafe class TlsTerminator
     [UnmanagedCallersOnly]
     private static int OnClientHello(nint connection, int* alert, nint self)
     {
-        var failure = GCHandle.FromIntPtr(self).Target is TlsTerminator terminator ? terminator.Select(connection) : InternalError;
+        var failure = GCHandle.FromIntPtr(self).Target is TlsTerminator terminator ? terminator.SelectForServerName(connection) : InternalError;
         if (failure == 0)
             return 1;
         *alert = failure;
@@ -171,7 +173,7 @@ internal sealed unsafe class TlsTerminator
     private static int OnProtocols(nint connection, byte** picked, byte* pickedLength, byte* wanted, uint length, nint self)
     {
         if (GCHandle.FromIntPtr(self).Target is not TlsTerminator terminator)
-            return NothingSaid;
+            return NoAck;
         for (var ours = 0; ours < terminator._protocols.Length; ours += terminator._protocols[ours] + 1)
         {
             ReadOnlySpan<byte> protocol = terminator._protocols.AsSpan(ours + 1, terminator._protocols[ours]);
@@ -185,6 +187,6 @@ internal sealed unsafe class TlsTerminator
             }
         }
 
-        return NothingSaid;
+        return NoAck;
     }
 }

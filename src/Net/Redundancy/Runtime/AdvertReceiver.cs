@@ -4,18 +4,20 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Takes each advert of another node to the machine of its VIP, or says which rule forbids it. Belongs to the redundancy thread.</summary>
+/// <summary>
+/// Validates received adverts and passes each to its VIP's state machine, or returns the reason for dropping it. Redundancy thread only.
+/// </summary>
 internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
 {
     private const long MicrosecondsPerSecond = 1_000_000;
 
-    private readonly OtherDialects _others = new(stepper, notifier);
+    private readonly ProtocolMismatchGuard _mismatchGuard = new(stepper, notifier);
     private long _received;
 
-    /// <summary>Good ones. Any thread.</summary>
+    /// <summary>Number of valid adverts received. Thread-safe.</summary>
     public long Received => Volatile.Read(ref _received);
 
-    /// <returns><see cref="DropReason.None"/>: a machine has heard it.</returns>
+    /// <returns><see cref="DropReason.None"/> if a state machine received the advert.</returns>
     public DropReason Receive(EngineLink link, ReadOnlySpan<byte> frame)
     {
         var reason = AdvertPacket.TryRead(frame, out var packet);
@@ -32,14 +34,14 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             return reason;
         if (!TryFind(link, packet, advert.Vrid, RedundancyProtocol.Vrrp3, out var machine, out reason))
         {
-            if (reason == DropReason.OtherProtocol && machine!.SharesOneOf(advert.Addresses))
-                _others.Hear(machine, new OtherAdvert(advert.Source, RedundancyProtocol.Vrrp3, advert.Priority, advert.IntervalCentiseconds * VrrpTimers.MicrosecondsPerCentisecond));
+            if (reason == DropReason.OtherProtocol && machine!.SharesAnyAddress(advert.Addresses))
+                _mismatchGuard.OnAdvert(machine, new OtherAdvert(advert.Source, RedundancyProtocol.Vrrp3, advert.Priority, advert.IntervalCentiseconds * VrrpTimers.MicrosecondsPerCentisecond));
             return reason;
         }
 
-        if (!machine.SharesOneOf(advert.Addresses))
+        if (!machine.SharesAnyAddress(advert.Addresses))
             return DropReason.OtherAddresses;
-        return Hear(machine, RedundancyEvent.Advert(
+        return Deliver(machine, RedundancyEvent.Advert(
             advert.Priority, advert.Source, advert.IntervalCentiseconds * VrrpTimers.MicrosecondsPerCentisecond));
     }
 
@@ -50,18 +52,18 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             return reason;
         if (!TryFind(link, packet, advert.Vrid, RedundancyProtocol.Vrrp2, out var machine, out reason))
         {
-            if (reason == DropReason.OtherProtocol && machine!.SharesOneOf(advert.Addresses))
-                _others.Hear(machine, new OtherAdvert(advert.Source, RedundancyProtocol.Vrrp2, advert.Priority, advert.IntervalSeconds * MicrosecondsPerSecond));
+            if (reason == DropReason.OtherProtocol && machine!.SharesAnyAddress(advert.Addresses))
+                _mismatchGuard.OnAdvert(machine, new OtherAdvert(advert.Source, RedundancyProtocol.Vrrp2, advert.Priority, advert.IntervalSeconds * MicrosecondsPerSecond));
             return reason;
         }
 
         if (!advert.IsAuthenticatedBy(machine.Password))
-            return Mismatch(machine, DropReason.BadAuthentication);
-        if (!machine.SharesOneOf(advert.Addresses))
+            return RecordMismatch(machine, DropReason.BadAuthentication);
+        if (!machine.SharesAnyAddress(advert.Addresses))
             return DropReason.OtherAddresses;
         var interval = advert.IntervalSeconds * MicrosecondsPerSecond;
-        return interval != machine.Parameters.Interval ? Mismatch(machine, DropReason.OtherInterval)
-            : Hear(machine, RedundancyEvent.Advert(advert.Priority, advert.Source, interval));
+        return interval != machine.Parameters.Interval ? RecordMismatch(machine, DropReason.OtherInterval)
+            : Deliver(machine, RedundancyEvent.Advert(advert.Priority, advert.Source, interval));
     }
 
     private DropReason ReceiveCarp(EngineLink link, in AdvertPacket packet)
@@ -71,29 +73,29 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             return reason;
         if (!TryFind(link, packet, advert.Vhid, RedundancyProtocol.Carp, out var machine, out reason))
         {
-            // Its addresses are in the hash alone; among the nodes of a cluster an id means the same VIP.
+            // CARP carries the addresses only in its hash. Within a cluster, the same ID means the same VIP.
             if (reason == DropReason.OtherProtocol && link.IsPeer(advert.Source))
             {
-                // By its own interval: beside our shorter one it would be so slow as to count as a release.
+                // Use the sender's own interval. Compared with our shorter one, the advert would be slow enough to count as a release.
                 var interval = advert.AdvBase * MicrosecondsPerSecond;
-                _others.Hear(machine!, new OtherAdvert(advert.Source, RedundancyProtocol.Carp, CarpElection.Heard(advert, interval).Priority, interval));
+                _mismatchGuard.OnAdvert(machine!, new OtherAdvert(advert.Source, RedundancyProtocol.Carp, CarpElection.ToEvent(advert, interval).Priority, interval));
             }
 
             return reason;
         }
 
-        return machine.Carp!.Key.Accepts(advert) ? Hear(machine, CarpElection.Heard(advert, machine.Parameters.Interval))
-            : Mismatch(machine, DropReason.BadAuthentication);
+        return machine.Carp!.Key.Accepts(advert) ? Deliver(machine, CarpElection.ToEvent(advert, machine.Parameters.Interval))
+            : RecordMismatch(machine, DropReason.BadAuthentication);
     }
 
     // The sender ignores this node's advertisements too, so it may hold the same addresses.
-    private static DropReason Mismatch(VipMachine machine, DropReason reason)
+    private static DropReason RecordMismatch(VipMachine machine, DropReason reason)
     {
         machine.MismatchAt = Ticks.Now;
         return reason;
     }
 
-    /// <summary>The machine that an advert of another node is for; its protocol is the advert's.</summary>
+    /// <summary>Finds the state machine for another node's advert, and checks that the protocol matches.</summary>
     private static bool TryFind(
         EngineLink link,
         scoped in AdvertPacket packet,
@@ -106,12 +108,12 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         reason = link.IsOwn(packet.Source) ? DropReason.OwnFrame
             : machine is null ? DropReason.UnknownVrid
             : machine.Vip.Protocol != protocol ? DropReason.OtherProtocol
-            : JudgePath(machine, packet);
+            : ValidatePath(machine, packet);
         return reason == DropReason.None;
     }
 
-    /// <summary>Whether an advert came the way that the VIP's adverts go.</summary>
-    private static DropReason JudgePath(VipMachine machine, scoped in AdvertPacket packet)
+    /// <summary>Checks that the advert's destination, source and TTL match the VIP's multicast or unicast settings.</summary>
+    private static DropReason ValidatePath(VipMachine machine, scoped in AdvertPacket packet)
     {
         if (machine.Vip.UnicastPeers.IsEmpty)
             return packet.IsMulticast ? DropReason.None : DropReason.WrongDestination;
@@ -122,13 +124,13 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         return packet.TimeToLive >= machine.Vip.UnicastMinTtl ? DropReason.None : DropReason.WrongTtl;
     }
 
-    private DropReason Hear(VipMachine machine, in RedundancyEvent advert)
+    private DropReason Deliver(VipMachine machine, in RedundancyEvent advert)
     {
         Volatile.Write(ref _received, _received + 1);
         var now = Ticks.Now;
-        if (machine.HeardAt < machine.Since || now - machine.HeardAt > Ticks.PerSecond)
+        if (machine.LastAdvertAt < machine.Since || now - machine.LastAdvertAt > Ticks.PerSecond)
             machine.ContestedSince = now;
-        (machine.HeardAt, machine.HeardFrom) = (now, advert.Source);
+        (machine.LastAdvertAt, machine.LastAdvertSource) = (now, advert.Source);
         stepper.Step(machine, advert);
         return DropReason.None;
     }

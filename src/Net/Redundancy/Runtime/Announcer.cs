@@ -4,10 +4,10 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Tells the neighbours where the addresses of a Master are, and asks whether they have learned it. Belongs to the redundancy thread.</summary>
+/// <summary>Announces a Master's addresses to its neighbours and verifies that they have learned them. Redundancy thread only.</summary>
 internal sealed class Announcer(VipTable vips, Notifier notifier)
 {
-    private readonly byte[] _frame = new byte[PcapLinkPort.LongestFrame];
+    private readonly byte[] _frame = new byte[PcapLinkPort.MaxFrameLength];
 
     /// <summary>One round of gratuitous ARP and unsolicited neighbour advertisements.</summary>
     public void Announce(VipMachine machine)
@@ -26,8 +26,11 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         }
     }
 
-    /// <summary>Asks the segment who has the addresses of a machine that begins to listen: not every owner is heard before its turn comes.</summary>
-    public void AskOwner(VipMachine machine)
+    /// <summary>
+    /// Probes the segment for an owner of the VIP's addresses when joining the election. The owner's next advert may not arrive before this
+    /// node would take over.
+    /// </summary>
+    public void ProbeOwner(VipMachine machine)
     {
         var link = machine.Link;
         foreach (var (_, address, _) in machine.Addresses)
@@ -35,38 +38,38 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
             if (link.SourceOf(address.IsV6) is { IsNone: false } source)
             {
                 link.Port.Send(_frame.AsSpan(0, address.IsV6
-                    ? NeighbourAdvert.WriteSearch(_frame, link.Mac, source, address)
-                    : ArpFrame.WriteQuestion(_frame, link.Mac, source.V4, MacAddress.Broadcast, address.V4)));
+                    ? NeighbourAdvert.WriteMulticastSolicitation(_frame, link.Mac, source, address)
+                    : ArpFrame.WriteRequest(_frame, link.Mac, source.V4, MacAddress.Broadcast, address.V4)));
             }
         }
     }
 
-    /// <summary>The first time whom to ask is looked up; then those are asked again that have not answered.</summary>
-    public void AskNeighbours(VipMachine machine)
+    /// <summary>Looks up the neighbours on the first call. Later calls probe those that have not replied.</summary>
+    public void ProbeNeighbours(VipMachine machine)
     {
-        if (machine.State.QuestionsLeft == machine.Parameters.Garp.Verify - 1)
+        if (machine.State.ProbesLeft == machine.Parameters.Garp.Verify - 1)
         {
-            (machine.Questions, machine.Unanswered) = ([], 0);
-            notifier.Post(machine.SeekNeighbours);
+            (machine.Probes, machine.Unanswered) = ([], 0);
+            notifier.Post(machine.FindNeighbours);
             return;
         }
 
-        Ask(machine, again: true);
+        SendProbes(machine, isRetry: true);
     }
 
-    /// <summary>Takes what a VIP is to ask since it became Master, and asks.</summary>
-    public void TakeQuestions(VipMachine machine, Question[] questions)
+    /// <summary>Stores and sends the probes of a new Master.</summary>
+    public void StartProbes(VipMachine machine, NeighbourProbe[] probes)
     {
         if (machine.State.State != VipState.Master)
             return;
-        machine.Questions = questions;
-        machine.Unanswered = questions.Length == Question.Most ? ulong.MaxValue : (1ul << questions.Length) - 1;
-        Ask(machine, again: false);
+        machine.Probes = probes;
+        machine.Unanswered = probes.Length == NeighbourProbe.MaxPerVip ? ulong.MaxValue : (1ul << probes.Length) - 1;
+        SendProbes(machine, isRetry: false);
     }
 
-    /// <summary>An answer came to our hardware address, so its sender knows that the address is there.</summary>
-    /// <param name="destination">Hardware address that it was sent to.</param>
-    public void TakeAnswer(EngineLink link, in AddressClaim answer, MacAddress destination)
+    /// <summary>Handles a reply to our MAC address, which proves that the sender has learned the address.</summary>
+    /// <param name="destination">The reply's destination MAC address.</param>
+    public void OnProbeReply(EngineLink link, in AddressClaim reply, MacAddress destination)
     {
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
@@ -75,42 +78,42 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
             for (var left = machine.Unanswered; left != 0; left &= left - 1)
             {
                 var bit = BitOperations.TrailingZeroCount(left);
-                var question = machine.Questions[bit];
-                if (question.Address == answer.AnswerTo && question.Neighbour.Address == answer.Address)
+                var probe = machine.Probes[bit];
+                if (probe.Address == reply.ReplyTo && probe.Neighbour.Address == reply.Address)
                     machine.Unanswered &= ~(1ul << bit);
             }
         }
     }
 
-    /// <summary>Neighbours come and go, so that silence of an ordinary one says little; a silent gateway may cut off everybody behind it.</summary>
-    public void JudgeNeighbours(VipMachine machine)
+    /// <summary>Reports only gateways. Ordinary neighbours come and go, but a silent gateway may cut off all clients behind it.</summary>
+    public void ReportSilentGateways(VipMachine machine)
     {
         for (var left = machine.Unanswered; left != 0; left &= left - 1)
         {
-            var question = machine.Questions[BitOperations.TrailingZeroCount(left)];
-            if (question.Neighbour.IsGateway)
-                notifier.Post(Notification.Silence(machine, question, Ticks.Now));
+            var probe = machine.Probes[BitOperations.TrailingZeroCount(left)];
+            if (probe.Neighbour.IsGateway)
+                notifier.Post(Notification.ForSilentGateway(machine, probe, Ticks.Now));
         }
 
         machine.Unanswered = 0;
     }
 
-    /// <summary>Puts every question that has no answer; who was asked before is told the address once more, as some learn from that only.</summary>
-    private void Ask(VipMachine machine, bool again)
+    /// <summary>Sends every unanswered probe. A retry also repeats the announcement, because some hosts learn only from that.</summary>
+    private void SendProbes(VipMachine machine, bool isRetry)
     {
         var link = machine.Link;
         for (var left = machine.Unanswered; left != 0; left &= left - 1)
         {
-            var (neighbour, address) = machine.Questions[BitOperations.TrailingZeroCount(left)];
-            if (again)
+            var (neighbour, address) = machine.Probes[BitOperations.TrailingZeroCount(left)];
+            if (isRetry)
             {
                 link.Port.Send(_frame.AsSpan(0, address.IsV6
                     ? NeighbourAdvert.WriteUnsolicited(_frame, machine.Mac, address, link.IsRouter, neighbour.Mac)
                     : ArpFrame.WriteGratuitous(_frame, ArpFrame.Reply, machine.Mac, address.V4, neighbour.Mac)));
             }
             link.Port.Send(_frame.AsSpan(0, address.IsV6
-                ? NeighbourAdvert.WriteQuestion(_frame, machine.Mac, address, neighbour.Mac, neighbour.Address)
-                : ArpFrame.WriteQuestion(_frame, machine.Mac, address.V4, neighbour.Mac, neighbour.Address.V4)));
+                ? NeighbourAdvert.WriteUnicastSolicitation(_frame, machine.Mac, address, neighbour.Mac, neighbour.Address)
+                : ArpFrame.WriteRequest(_frame, machine.Mac, address.V4, neighbour.Mac, neighbour.Address.V4)));
         }
     }
 }

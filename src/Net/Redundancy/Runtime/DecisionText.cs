@@ -1,9 +1,9 @@
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Puts a step of a VIP's machine in words, for who follows one address through every decision.</summary>
+/// <summary>Formats a step of a VIP's state machine for the trace.</summary>
 internal static class DecisionText
 {
-    /// <summary>What the machine was told, and what it made of it.</summary>
+    /// <summary>Describes the event and the resulting state.</summary>
     public static string Of(in Notification decision, in RedundancyEvent cause)
     {
         var state = decision.State;
@@ -22,13 +22,13 @@ internal static class DecisionText
 
     private static string PlanOf(in RedundancyState state) => state switch
     {
-        { Haste: Haste.Released } => "; it has released the address, the best Backup takes over",
-        { Haste: Haste.Preempting } => "; takes over from it, as it ranks lower",
-        { Haste: Haste.Succeeding } => "; its machine is dead, the best Backup takes over",
-        { Haste: Haste.Suspecting } => "; asks it whether it lives",
-        { Extended: true } => "; gives it more time, as this node was late itself",
-        { IsOwned: true, Master.IsNone: true } => "; another machine answers for the address, and gets time to advertise",
-        { DelayRuns: true } => "; lets it be for the preempt delay",
+        { FastTakeoverReason: FastTakeoverReason.Released } => "; it has released the address, the best Backup takes over",
+        { FastTakeoverReason: FastTakeoverReason.Preempting } => "; takes over from it, as it ranks lower",
+        { FastTakeoverReason: FastTakeoverReason.Succeeding } => "; its machine is dead, the best Backup takes over",
+        { FastTakeoverReason: FastTakeoverReason.Suspecting } => "; asks it whether it lives",
+        { IsTimerExtended: true } => "; gives it more time, as this node was late itself",
+        { HasUnknownOwner: true, Master.IsNone: true } => "; another machine answers for the address, and gets time to advertise",
+        { IsPreemptDelayRunning: true } => "; lets it be for the preempt delay",
         { Leaving: true } => "; waits for a successor",
         _ => "",
     };

@@ -3,7 +3,7 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Counts received frames that changed nothing, by rule, and says which are worth telling: the first of each rule in a minute. Any thread.</summary>
+/// <summary>Counts dropped frames by reason, and limits logging to the first of each reason per minute. Thread-safe.</summary>
 internal sealed class DropLog(long ticksPerReport)
 {
     private static readonly int Reasons = Enum.GetValues<DropReason>().Length;
@@ -11,8 +11,8 @@ internal sealed class DropLog(long ticksPerReport)
     private readonly long[] _counts = new long[Reasons];
     private readonly long[] _reported = new long[Reasons];
 
-    /// <summary>Counts one; true if it is to be told.</summary>
-    /// <param name="now">Ticks, above 0.</param>
+    /// <summary>Counts a dropped frame and returns true if it should be logged.</summary>
+    /// <param name="now">Ticks, greater than 0.</param>
     public bool Count(DropReason reason, long now)
     {
         Interlocked.Increment(ref _counts[(int)reason]);
@@ -21,7 +21,7 @@ internal sealed class DropLog(long ticksPerReport)
         return (last == 0 || now - last >= ticksPerReport) && Interlocked.CompareExchange(ref reported, now, last) == last;
     }
 
-    /// <summary>The counts that are not 0, by name of the rule.</summary>
+    /// <summary>The nonzero counts, by reason name.</summary>
     public ImmutableSortedDictionary<string, long> Read() => Enumerable.Range(0, Reasons)
         .Select(i => (Reason: (DropReason)i, Count: Volatile.Read(ref _counts[i])))
         .Where(entry => entry.Count > 0)

@@ -4,15 +4,19 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>One interface of the engine: what it is, who is on it, and its frames on their way. Except for the frames it belongs to the redundancy thread.</summary>
+/// <summary>
+/// An interface used by the engine: its addresses, its peers and its queue of received frames. Apart from the queue, redundancy thread
+/// only.
+/// </summary>
 internal sealed class EngineLink
 {
-    // A second's worth of 10 ms adverts from ten machines, or four from each owner of 250 addresses; more waiting frames mean that the thread is far behind.
-    private const int WaitingFrames = 1024;
+    // One second of 10 ms adverts from ten state machines, or four adverts for each of 250 addresses. A longer queue means that the thread
+    // is far behind.
+    private const int MaxQueuedFrames = 1024;
 
     private const int Ids = 256;
 
-    private readonly string _isAbsent;
+    private readonly string _missingInterfaceMessage;
     private WireAddress _source;
     private WireAddress[] _ownV4 = [];
     private WireAddress[] _globals = [];
@@ -22,53 +26,53 @@ internal sealed class EngineLink
     private Action _wake = () => { };
     private DropLog? _drops;
     private Notifier? _notifier;
-    private bool _isCaptureRaised;
+    private bool _isCapturePrioritySet;
 
-    /// <param name="source">The node's own IPv4 address; default: it has none there yet.</param>
+    /// <param name="source">The node's own IPv4 address; default if it has none on this interface yet.</param>
     public EngineLink(InterfaceInfo info, WireAddress source, ILinkPort port)
     {
         Name = info.Name;
-        _isAbsent = $"there is no interface {Name} on this machine";
-        HasNoV4 = $"{Name} has no IPv4 address of this node, which adverts need as their source";
+        _missingInterfaceMessage = $"there is no interface {Name} on this machine";
+        MissingV4Message = $"{Name} has no IPv4 address of this node, which adverts need as their source";
         _source = source;
         Port = port;
         HasCarrier = info.HasCarrier;
-        Take(info);
+        Accept(info);
     }
 
     public string Name { get; }
 
-    /// <summary>SCHED_FIFO priority of the capturing thread; 0: ordinary.</summary>
+    /// <summary>SCHED_FIFO priority of the capture thread; 0 for normal scheduling.</summary>
     public int CapturePriority { get; init; }
 
-    public FrameRing Frames { get; } = new(WaitingFrames, PcapLinkPort.LongestFrame);
+    public FrameRing Frames { get; } = new(MaxQueuedFrames, PcapLinkPort.MaxFrameLength);
 
-    /// <summary>The machines by id, those of IPv6 after those of IPv4: a VIP of each may have the same id (RFC 9568 section 5.2.3).</summary>
+    /// <summary>The state machines by ID, IPv4 first and then IPv6. Both families may use the same ID (RFC 9568 section 5.2.3).</summary>
     public VipMachine?[] ByVrid { get; } = new VipMachine?[2 * Ids];
 
     public int Index { get; private set; }
 
     public MacAddress Mac { get; private set; }
 
-    /// <summary>The node forwards IPv6, which its neighbour advertisements must say.</summary>
+    /// <summary>True if the node forwards IPv6, which sets the router flag in its neighbour advertisements.</summary>
     public bool IsRouter { get; private set; }
 
     public WireAddress LinkLocal { get; private set; }
 
-    /// <summary>The neighbours when they were looked up last. The notifying thread's.</summary>
+    /// <summary>The result of the last neighbour lookup. Notifier thread only.</summary>
     public IReadOnlyList<Neighbour> Neighbours { get; set; } = [];
 
-    /// <summary>Stopwatch time of that; 0: never. The notifying thread's.</summary>
+    /// <summary>Stopwatch time of that lookup; 0 for never. Notifier thread only.</summary>
     public long NeighboursAt { get; set; }
 
-    /// <summary>Addresses of the open VIPs; replaced, never changed, as the capturing thread reads it too.</summary>
+    /// <summary>Addresses of the open VIPs. The array is replaced, never modified, because the capture thread reads it.</summary>
     public WireAddress[] Watched
     {
         get => Volatile.Read(ref _watched);
         set => Volatile.Write(ref _watched, value);
     }
 
-    /// <summary>Virtual MACs of the open VIPs; replaced, never changed, as the capturing thread reads it too.</summary>
+    /// <summary>Virtual MACs of the open VIPs. The array is replaced, never modified, because the capture thread reads it.</summary>
     public MacAddress[] VirtualMacs
     {
         get => Volatile.Read(ref _virtualMacs);
@@ -77,49 +81,50 @@ internal sealed class EngineLink
 
     public bool HasCarrier { get; set; }
 
-    /// <summary>Capturing has ended by itself; a new port is being opened.</summary>
-    public bool IsDeaf { get; set; }
+    /// <summary>True if the capture has stopped unexpectedly and a new port is being opened.</summary>
+    public bool IsCaptureStopped { get; set; }
 
-    /// <summary>A look for the link-local address is to come. The notifying thread's.</summary>
-    public bool IsSought { get; set; }
+    /// <summary>Notifier thread only.</summary>
+    public bool IsLinkLocalLookupPending { get; set; }
 
-    /// <summary>The source of its IPv4 adverts, which it has lost; default: it has not.</summary>
+    /// <summary>The IPv4 advert source address that the interface has lost; default if none was lost.</summary>
     public WireAddress LostV4 { get; set; }
 
-    /// <summary>What VIPs of IPv4 lack without an address of the node's own. Any thread.</summary>
-    public string HasNoV4 { get; }
+    /// <summary>The message for IPv4 VIPs when the node has no address of its own here. Thread-safe.</summary>
+    public string MissingV4Message { get; }
 
-    public bool IsUp => HasCarrier && !IsDeaf;
+    public bool IsUp => HasCarrier && !IsCaptureStopped;
 
     public ILinkPort Port { get; set; }
 
-    /// <summary>For beats; null: the system has refused it.</summary>
-    public IBeatPort? Beats { get; set; }
+    /// <summary>The heartbeat socket; null if it could not be opened.</summary>
+    public IHeartbeatSocket? Heartbeats { get; set; }
 
-    /// <summary>This node's next beat here.</summary>
-    public byte[] OwnBeat { get; } = new byte[Beat.LongestFrame];
+    /// <summary>This node's next heartbeat on this interface.</summary>
+    public byte[] HeartbeatFrame { get; } = new byte[Heartbeat.MaxFrameLength];
 
-    /// <summary>Its length; 0: it is to be written anew, as the addresses have changed.</summary>
-    public int OwnBeatLength { get; set; }
+    /// <summary>0 if the frame must be rebuilt because the addresses have changed.</summary>
+    public int HeartbeatFrameLength { get; set; }
 
-    /// <summary>When the beats were read last, microseconds of the clock that never steps.</summary>
+    /// <summary>When heartbeats were last read, in microseconds of the monotonic clock.</summary>
     public long ReadAt { get; set; }
 
-    /// <summary>When they must be read next, ticks.</summary>
+    /// <summary>The deadline for the next read, in ticks.</summary>
     public long ReadBy { get; set; }
 
-    /// <summary>When a kernel was asked last, ticks.</summary>
-    public long AskedAt { get; set; } = -TimerTable.Never / 2;
+    /// <summary>When the last ARP probe was sent, in ticks.</summary>
+    public long LastProbeAt { get; set; } = -TimerTable.Never / 2;
 
-    /// <summary>The other nodes that beat here.</summary>
+    /// <summary>The nodes that send heartbeats on this interface.</summary>
     public List<Peer> Peers { get; } = [];
 
-    /// <summary>The node's own addresses here, first the source of its IPv4 adverts; some may be no address.</summary>
+    /// <summary>The node's own addresses on this interface, starting with the IPv4 advert source. Some entries may be empty.</summary>
     public ReadOnlySpan<WireAddress> OwnAddresses => Volatile.Read(ref _own);
 
     /// <summary>
-    /// The node's own address of a family, source of its adverts: with IPv6 the link-local one. With unicast peers, the one that is among
-    /// them; if none is, and they have global IPv6 addresses, our first global one. Default: it has none there yet.
+    /// Returns the advert source address for a family, which for IPv6 is the link-local address. With unicast peers, returns the local
+    /// address that is in the peer list. If there is none and the peers have global IPv6 addresses, returns the first local global address.
+    /// Returns default if there is no address yet.
     /// </summary>
     public WireAddress SourceOf(bool v6, params ReadOnlySpan<WireAddress> peers)
     {
@@ -132,11 +137,11 @@ internal sealed class EngineLink
         return !v6 ? _source : peers.IsEmpty || peers[0].IsLinkLocal ? LinkLocal : _globals.FirstOrDefault();
     }
 
-    /// <summary>What VIPs of a family lack here; null: nothing but a link.</summary>
-    public string? LackOf(bool v6) => Index == 0 ? _isAbsent : !v6 && (_source.IsNone || !LostV4.IsNone) ? HasNoV4 : null;
+    /// <summary>Why VIPs of a family cannot run here; null if at most the carrier is missing.</summary>
+    public string? UnavailableReason(bool v6) => Index == 0 ? _missingInterfaceMessage : !v6 && (_source.IsNone || !LostV4.IsNone) ? MissingV4Message : null;
 
-    /// <summary>The node's own IPv4 address has come, or is another one.</summary>
-    public void TakeSource(WireAddress source)
+    /// <summary>Sets the node's own IPv4 address when it appears or changes.</summary>
+    public void SetSource(WireAddress source)
     {
         _source = source;
         if (!source.IsNone)
@@ -144,13 +149,13 @@ internal sealed class EngineLink
         SetOwn([_source, .. _ownV4, LinkLocal, .. _globals]);
     }
 
-    /// <summary>Whether it is one of the node's own addresses here. Any thread.</summary>
+    /// <summary>Whether the address is one of the node's own on this interface. Thread-safe.</summary>
     public bool IsOwn(WireAddress address) => Volatile.Read(ref _own).AsSpan().Contains(address);
 
-    /// <summary>Whether it is the address of another node that beats here, or did.</summary>
+    /// <summary>Whether the address belongs to a node that sends or has sent heartbeats here.</summary>
     public bool IsPeer(WireAddress address) => MacOf(address) is not null;
 
-    /// <summary>The hardware address of the node that beats here, or did, and has an address; null: there is none.</summary>
+    /// <summary>The MAC address of the heartbeat peer that has the given address; null if there is none.</summary>
     public MacAddress? MacOf(WireAddress address)
     {
         foreach (var peer in Peers)
@@ -162,60 +167,62 @@ internal sealed class EngineLink
         return null;
     }
 
-    /// <summary>Whether the node that has an address is there, but its process does not beat.</summary>
-    public bool IsHeldUp(WireAddress address)
+    /// <summary>Whether the host with this address is alive but its process sends no heartbeats.</summary>
+    public bool IsPeerStalled(WireAddress address)
     {
         foreach (var peer in Peers)
         {
-            if (peer.State.IsDoubted && peer.Has(address))
+            if (peer.State.IsStalled && peer.Has(address))
                 return true;
         }
 
         return false;
     }
 
-    /// <summary>Tells whom to wake for a frame, and who counts those that are dropped.</summary>
+    /// <summary>Sets the callback that signals a queued frame, and the counter for dropped frames.</summary>
     public void Connect(Action wake, DropLog drops, Notifier notifier) => (_wake, _drops, _notifier) = (wake, drops, notifier);
 
-    /// <summary>A new capturing thread is about to start.</summary>
-    public void ExpectCapture() => _isCaptureRaised = false;
+    /// <summary>Call before a new capture thread starts.</summary>
+    public void ExpectCapture() => _isCapturePrioritySet = false;
 
-    /// <summary>Takes a frame for the redundancy thread, unless it is none of its business. The link's capturing thread.</summary>
-    public void Take(ReadOnlySpan<byte> frame)
+    /// <summary>Queues a frame for the redundancy thread unless it is irrelevant. Runs on the link's capture thread.</summary>
+    public void Accept(ReadOnlySpan<byte> frame)
     {
-        // A frame must not wait behind ordinary threads on its way to the redundancy thread.
-        if (!_isCaptureRaised && CapturePriority > 0)
+        // Normal-priority threads must not delay a frame on its way to the redundancy thread.
+        if (!_isCapturePrioritySet && CapturePriority > 0)
             _ = RealtimeThread.TrySetFifo(CapturePriority);
-        _isCaptureRaised = true;
-        if (IsUnconcerned(frame) || IsEcho(frame))
+        _isCapturePrioritySet = true;
+        if (IsUnrelatedClaim(frame) || IsEcho(frame))
             return;
         if (!Frames.TryWrite(frame))
             Drop(DropReason.QueueFull);
         _wake();
     }
 
-    /// <summary>Counts a frame that changed nothing, and tells of the first of its kind. Any thread.</summary>
-    /// <param name="reason"><see cref="DropReason.None"/>: it was not dropped.</param>
+    /// <summary>Counts a dropped frame and logs the first of its kind. Thread-safe.</summary>
+    /// <param name="reason"><see cref="DropReason.None"/> if the frame was not dropped.</param>
     public void Drop(DropReason reason)
     {
-        // An unknown vrid is only counted: a VIP that is not open here, or somebody else's, is no fault.
+        // An unknown VRID is counted but not logged. A VIP that is not open here, or belongs to other routers, is not a fault.
         if (reason != DropReason.None && _drops?.Count(reason, Ticks.Now) == true && reason != DropReason.UnknownVrid)
             _notifier!.Notice($"Dropped an advert on {Name}: {reason}. Others of this kind are only counted for a minute.");
     }
 
-    /// <summary>The machine of an id and family.</summary>
+    /// <summary>The state machine for an ID and family.</summary>
     public ref VipMachine? Find(byte id, bool v6) => ref ByVrid[id + (v6 ? Ids : 0)];
 
-    /// <summary>Takes over what can change when an interface is made anew under the same name.</summary>
-    public void Take(InterfaceInfo info)
+    /// <summary>Updates the properties that can change when an interface is recreated under the same name.</summary>
+    public void Accept(InterfaceInfo info)
     {
         Index = info.Index;
         Mac = info.Mac;
-        TakeAddresses(info);
+        UpdateAddresses(info);
     }
 
-    /// <summary>Takes over the node's own addresses, and what it is in IPv6; addresses that are on their way to be there or good again stay.</summary>
-    public void TakeAddresses(InterfaceInfo info)
+    /// <summary>
+    /// Updates the node's own addresses and its IPv6 router flag. Keeps the old addresses while new ones are missing or not yet valid.
+    /// </summary>
+    public void UpdateAddresses(InterfaceInfo info)
     {
         IsRouter = info.IsRouter;
         if (!info.OwnV4.IsEmpty)
@@ -232,17 +239,19 @@ internal sealed class EngineLink
     private void SetOwn(WireAddress[] addresses)
     {
         Volatile.Write(ref _own, addresses);
-        OwnBeatLength = 0;
+        HeartbeatFrameLength = 0;
     }
 
-    /// <summary>Whether a frame speaks of addresses, and of none of ours: a busy segment must not wake the redundancy thread.</summary>
-    private bool IsUnconcerned(ReadOnlySpan<byte> frame) =>
+    /// <summary>
+    /// Whether the frame is an address claim that involves none of our VIPs. A busy segment must not wake the redundancy thread.
+    /// </summary>
+    private bool IsUnrelatedClaim(ReadOnlySpan<byte> frame) =>
         AddressClaim.IsCandidate(frame) && !(AddressClaim.TryRead(frame, out var claim)
-            && (Watched.AsSpan().Contains(claim.Address) || (!claim.AnswerTo.IsNone && Watched.AsSpan().Contains(claim.AnswerTo))));
+            && (Watched.AsSpan().Contains(claim.Address) || (!claim.ReplyTo.IsNone && Watched.AsSpan().Contains(claim.ReplyTo))));
 
     /// <summary>
-    /// Whether a frame from a virtual MAC is one that this node has sent itself, which no filter can tell from a peer's, or a claim that
-    /// the virtual MAC has an address: whose turn it is to make it is for the adverts to say.
+    /// Whether a frame from a virtual MAC should be ignored. This applies to our own adverts, which no capture filter can distinguish from
+    /// a peer's, and to address claims for the virtual MAC, because adverts decide which node may make them.
     /// </summary>
     private bool IsEcho(ReadOnlySpan<byte> frame)
     {

@@ -2,22 +2,22 @@ using System.Diagnostics;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Frames on their way from one capturing thread to the redundancy thread: fixed memory, no locks, newest refused when full.</summary>
+/// <summary>A fixed-size, lock-free queue of frames from one capture thread to the redundancy thread. Drops new frames when full.</summary>
 internal sealed class FrameRing(int slots, int slotSize)
 {
     private readonly byte[] _bytes = new byte[slots * slotSize];
     private readonly int[] _lengths = new int[slots];
     private readonly long[] _times = new long[slots];
 
-    // Both count up for ever; the difference is the number of frames inside.
+    // Both only increase. The difference is the number of queued frames.
     private long _written;
     private long _read;
 
-    /// <summary>Frames inside. Consumer only.</summary>
+    /// <summary>Number of queued frames. Consumer only.</summary>
     public int Count => (int)(Volatile.Read(ref _written) - _read);
 
-    /// <summary>Copies a frame in, cut to the slot size. Producer only.</summary>
-    /// <returns>False when there is no room.</returns>
+    /// <summary>Enqueues a copy of the frame, truncated to the slot size. Producer only.</summary>
+    /// <returns>False if the queue is full.</returns>
     public bool TryWrite(ReadOnlySpan<byte> frame)
     {
         var written = _written;
@@ -46,6 +46,6 @@ internal sealed class FrameRing(int slots, int slotSize)
     /// <summary>When the oldest frame was written; Stopwatch time. Consumer only, between <see cref="TryRead"/> and <see cref="Release"/>.</summary>
     public long ArrivedAt => _times[(int)(_read % slots)];
 
-    /// <summary>Gives back the slot of the frame that was read. Consumer only.</summary>
+    /// <summary>Frees the slot of the frame that was read. Consumer only.</summary>
     public void Release() => Volatile.Write(ref _read, _read + 1);
 }

@@ -4,7 +4,7 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>A subscriber of transitions.</summary>
+/// <summary>A subscription to transitions.</summary>
 internal sealed class Subscription(Action<VipTransition> observer) : IDisposable
 {
     private volatile bool _ended;
@@ -16,41 +16,41 @@ internal sealed class Subscription(Action<VipTransition> observer) : IDisposable
     public void Dispose() => _ended = true;
 }
 
-/// <summary>One thing for the notifying thread to do; a value, so that the redundancy thread allocates nothing to say it.</summary>
+/// <summary>A work item for the notifier thread. It is a struct, so the redundancy thread posts it without allocating.</summary>
 internal readonly record struct Notification
 {
-    /// <summary>Runs on the notifying thread; everything else is ignored then.</summary>
+    /// <summary>An action to run on the notifier thread. If set, the other properties are ignored.</summary>
     public Action? Job { get; init; }
 
-    /// <summary>For this subscriber only; null: for all.</summary>
+    /// <summary>The only recipient; null for all subscribers.</summary>
     public Subscription? Target { get; init; }
 
-    /// <summary>Another machine that claims an address of the VIP; default: none does, and this is a transition.</summary>
-    public AddressClaim Rival { get; init; }
+    /// <summary>Another host's claim to an address of the VIP; default for an ordinary transition.</summary>
+    public AddressClaim Conflict { get; init; }
 
-    /// <summary>This node's own, with a rival.</summary>
+    /// <summary>This node's MAC address, for a conflict.</summary>
     public MacAddress OwnMac { get; init; }
 
-    /// <summary>A gateway that does not answer; default: this is something else.</summary>
-    public Question Silent { get; init; }
+    /// <summary>A probe that a gateway did not reply to; default for other notifications.</summary>
+    public NeighbourProbe UnansweredProbe { get; init; }
 
     public string Vip { get; init; }
 
     public VipState From { get; init; }
 
-    /// <summary>As <see cref="VipMachine.Foreign"/>.</summary>
+    /// <summary>See <see cref="VipMachine.ExternalMaster"/>.</summary>
     public OtherAdvert Foreign { get; init; }
 
-    /// <summary>An advert by another protocol, to be remarked; default: this is something else.</summary>
-    public OtherAdvert Other { get; init; }
+    /// <summary>An advert in another protocol, to warn about; default for other notifications.</summary>
+    public OtherAdvert MismatchedAdvert { get; init; }
 
-    /// <summary>The VIP's, with that.</summary>
+    /// <summary>The VIP's protocol, for a mismatched advert.</summary>
     public RedundancyProtocol OwnProtocol { get; init; }
 
-    /// <summary>What the machine was told, with a decision to trace; null: this is something else.</summary>
+    /// <summary>The event of a traced step; null for other notifications.</summary>
     public RedundancyEvent? Event { get; init; }
 
-    /// <summary>Before that event.</summary>
+    /// <summary>The state before that event.</summary>
     public RedundancyState Before { get; init; }
 
     public RedundancyState State { get; init; }
@@ -59,12 +59,15 @@ internal readonly record struct Notification
 
     public long Timestamp { get; init; }
 
-    /// <summary>With a step: ticks from its cause to the machine, and from there to the last of its effects; -1: this is none.</summary>
+    /// <summary>
+    /// Ticks from a transition's trigger until it was processed; -1 if this is not a transition. The next property covers the time from
+    /// then to the last effect.
+    /// </summary>
     public long Decide { get; init; }
 
     public long Announce { get; init; }
 
-    /// <summary>Stopwatch time of the last good advert of another node; 0: none.</summary>
+    /// <summary>Stopwatch time of the last valid advert from another node; 0 for none.</summary>
     public long HeardAt { get; init; }
 
     public static Notification Transition(VipMachine machine, VipState from, long timestamp, Subscription? target = null) => new()
@@ -73,27 +76,27 @@ internal readonly record struct Notification
         Vip = machine.Vip.Name,
         From = from,
         State = machine.State,
-        Foreign = machine.Foreign,
-        Reason = machine.State.Cause == TransitionCause.LinkDown ? machine.Link.LackOf(machine.Vip.IsV6) : target is null && IsAnswer(machine.State.Cause) ? machine.Reason : null,
+        Foreign = machine.ExternalMaster,
+        Reason = machine.State.Cause == TransitionCause.LinkDown ? machine.Link.UnavailableReason(machine.Vip.IsV6) : target is null && HasCallerReason(machine.State.Cause) ? machine.Reason : null,
         Timestamp = timestamp,
-        HeardAt = machine.HeardAt,
+        HeardAt = machine.LastAdvertAt,
         Decide = -1,
     };
 
-    /// <summary>What an event made of a machine, for the trace.</summary>
+    /// <summary>Describes an event and its result, for the trace.</summary>
     public static Notification Decision(VipMachine machine, in RedundancyState before, in RedundancyEvent e) =>
         new() { Vip = machine.Vip.Name, Before = before, State = machine.State, Event = e };
 
-    /// <summary>News of <see cref="VipMachine.Rival"/>.</summary>
-    public static Notification Claim(VipMachine machine, long timestamp) =>
-        Transition(machine, machine.State.State, timestamp) with { Rival = machine.Rival, OwnMac = machine.Mac };
+    /// <summary>Reports <see cref="VipMachine.Conflict"/>.</summary>
+    public static Notification ForConflict(VipMachine machine, long timestamp) =>
+        Transition(machine, machine.State.State, timestamp) with { Conflict = machine.Conflict, OwnMac = machine.Mac };
 
-    /// <summary>A gateway has left a question without an answer.</summary>
-    public static Notification Silence(VipMachine machine, in Question question, long timestamp) =>
-        Transition(machine, machine.State.State, timestamp) with { Silent = question };
+    /// <summary>Reports a gateway that did not reply to a probe.</summary>
+    public static Notification ForSilentGateway(VipMachine machine, in NeighbourProbe probe, long timestamp) =>
+        Transition(machine, machine.State.State, timestamp) with { UnansweredProbe = probe };
 
-    /// <summary>Whether the transition follows from what an owner asked for.</summary>
-    private static bool IsAnswer(TransitionCause cause) =>
+    /// <summary>Whether the transition results from a request by the engine's caller.</summary>
+    private static bool HasCallerReason(TransitionCause cause) =>
         cause is TransitionCause.Preempted or TransitionCause.HigherPriority or TransitionCause.Shutdown or TransitionCause.Fault;
 
     public VipTransition ToTransition() => new(
@@ -107,9 +110,9 @@ internal readonly record struct Notification
     {
         Trigger = State.Cause,
         IsReturn = State is { State: VipState.Backup, Cause: not TransitionCause.HigherPriority },
-        Remark = Rival != default ? $"{Rival.Address} is also claimed by {Rival.Mac}, this node has {OwnMac}"
-            : Silent != default ? $"gateway {Silent.Neighbour.Address} at {Silent.Neighbour.Mac} does not answer {Silent.Address}; it may still send to the former owner"
-            : Other != default ? $"{Other.Source} adverts it by {Word(Other.Protocol)}, this node by {Word(OwnProtocol)}: they cannot agree on an owner until both speak the same protocol"
+        Remark = Conflict != default ? $"{Conflict.Address} is also claimed by {Conflict.Mac}, this node has {OwnMac}"
+            : UnansweredProbe != default ? $"gateway {UnansweredProbe.Neighbour.Address} at {UnansweredProbe.Neighbour.Mac} does not answer {UnansweredProbe.Address}; it may still send to the former owner"
+            : MismatchedAdvert != default ? $"{MismatchedAdvert.Source} adverts it by {NameOf(MismatchedAdvert.Protocol)}, this node by {NameOf(OwnProtocol)}: they cannot agree on an owner until both speak the same protocol"
             : null,
         Foreign = State.State == VipState.Backup && !Foreign.Source.IsNone && State.Master == Foreign.Source
             ? new ForeignMaster(Foreign.Source.ToIPAddress(), Foreign.Protocol, Foreign.Priority) : null,
@@ -120,9 +123,9 @@ internal readonly record struct Notification
         Timing = Decide < 0 ? null : new StepTiming(Stopwatch.GetElapsedTime(0, Decide), Stopwatch.GetElapsedTime(0, Announce)),
     };
 
-    private static string Word(RedundancyProtocol protocol) => protocol.ToString().ToLowerInvariant();
+    private static string NameOf(RedundancyProtocol protocol) => protocol.ToString().ToLowerInvariant();
 
-    /// <summary>RFC 6527's words for a new Master, plain ones for the rest.</summary>
+    /// <summary>Uses the terms of RFC 6527 for a new Master, and plain text for other causes.</summary>
     private static string Text(TransitionCause cause) => cause switch
     {
         TransitionCause.Startup => "startup",

@@ -4,19 +4,19 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>The thread that tells subscribers and does whatever may block, in order, so that the redundancy thread never waits.</summary>
+/// <summary>A thread that notifies subscribers and runs blocking work, in order, so that the redundancy thread never waits.</summary>
 internal sealed class Notifier : IDisposable
 {
     private readonly ConcurrentQueue<Notification> _queue = new();
     private readonly List<Subscription> _subscriptions = [];
-    private readonly PriorityQueue<Action, long> _later = new();
+    private readonly PriorityQueue<Action, long> _delayed = new();
     private readonly EventFd _wake = new();
     private readonly Action<string> _notice;
     private readonly Action<string>? _trace;
     private readonly Thread _thread;
     private volatile bool _stopping;
 
-    /// <param name="trace">Takes a line for each decision; null: nobody wants them.</param>
+    /// <param name="trace">Receives a line for each decision; null disables tracing.</param>
     public Notifier(Action<string> notice, Action<string>? trace = null)
     {
         (_notice, _trace) = (notice, trace);
@@ -24,28 +24,27 @@ internal sealed class Notifier : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Whether somebody wants to hear of each decision.</summary>
     public bool IsTracing => _trace is not null;
 
-    /// <summary>Any thread; never waits.</summary>
+    /// <summary>Thread-safe and non-blocking.</summary>
     public void Post(in Notification notification)
     {
         _queue.Enqueue(notification);
         _wake.Signal();
     }
 
-    /// <summary>Has something done on this thread. Any thread; never waits.</summary>
+    /// <summary>Runs a job on the notifier thread. Thread-safe and non-blocking.</summary>
     public void Post(Action job) => Post(new Notification { Job = job });
 
-    /// <summary>Says something to the operator, once each time. Any thread; never waits.</summary>
+    /// <summary>Logs a message for the operator, without deduplication. Thread-safe and non-blocking.</summary>
     public void Notice(string text) => Post(() => _notice(text));
 
-    /// <summary>Says a line of the trace; ask <see cref="IsTracing"/> first. Any thread; never waits.</summary>
+    /// <summary>Writes a trace line; check <see cref="IsTracing"/> first. Thread-safe and non-blocking.</summary>
     public void Trace(string text) => Post(() => _trace?.Invoke(text));
 
-    /// <summary>Has a job done after a delay, or not at all if the thread ends before; call it from a job.</summary>
+    /// <summary>Runs a job after a delay, unless the thread ends first. Call only from a job.</summary>
     public void Delay(TimeSpan delay, Action job) =>
-        _later.Enqueue(job, Stopwatch.GetTimestamp() + (long)(delay.TotalSeconds * Stopwatch.Frequency));
+        _delayed.Enqueue(job, Stopwatch.GetTimestamp() + (long)(delay.TotalSeconds * Stopwatch.Frequency));
 
     /// <summary>Adds a subscriber; call it from a job.</summary>
     public void Add(Subscription subscription) => _subscriptions.Add(subscription);
@@ -67,10 +66,10 @@ internal sealed class Notifier : IDisposable
         {
             poll.Wait(_queue.IsEmpty ? NanosecondsToWait() : 0);
             _wake.Drain();
-            while (_later.TryPeek(out var job, out var due) && due <= Stopwatch.GetTimestamp())
+            while (_delayed.TryPeek(out var job, out var due) && due <= Stopwatch.GetTimestamp())
             {
-                _later.Dequeue();
-                Guarded(job);
+                _delayed.Dequeue();
+                RunGuarded(job);
             }
 
             while (_queue.TryDequeue(out var notification))
@@ -79,14 +78,14 @@ internal sealed class Notifier : IDisposable
     }
 
     private long NanosecondsToWait() => _stopping ? 0
-        : _later.TryPeek(out _, out var due) ? Math.Max(0, (long)Stopwatch.GetElapsedTime(Stopwatch.GetTimestamp(), due).TotalNanoseconds)
+        : _delayed.TryPeek(out _, out var due) ? Math.Max(0, (long)Stopwatch.GetElapsedTime(Stopwatch.GetTimestamp(), due).TotalNanoseconds)
         : -1;
 
     private void Deliver(in Notification notification)
     {
         if (notification.Job is { } job)
         {
-            Guarded(job);
+            RunGuarded(job);
             return;
         }
 
@@ -99,23 +98,23 @@ internal sealed class Notifier : IDisposable
         var transition = notification.ToTransition();
         if (notification.Target is { } target)
         {
-            Tell(target, transition);
+            Notify(target, transition);
             return;
         }
 
         _subscriptions.RemoveAll(subscription => subscription.Ended);
         foreach (var subscription in _subscriptions)
-            Tell(subscription, transition);
+            Notify(subscription, transition);
     }
 
-    private void Tell(Subscription subscription, VipTransition transition)
+    private void Notify(Subscription subscription, VipTransition transition)
     {
         if (!subscription.Ended)
-            Guarded(() => subscription.Observer(transition));
+            RunGuarded(() => subscription.Observer(transition));
     }
 
-    /// <summary>A faulty observer must not end the telling of the others.</summary>
-    private void Guarded(Action action)
+    /// <summary>Catches exceptions, so that a faulty observer does not affect the others.</summary>
+    private void RunGuarded(Action action)
     {
         try
         {

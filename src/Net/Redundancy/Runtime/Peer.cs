@@ -2,34 +2,34 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Another node of the cluster on one of our interfaces, or a network card of it.</summary>
+/// <summary>Another cluster node, or one of its NICs, as seen on one local interface.</summary>
 internal sealed class Peer
 {
-    // So many gaps in its heartbeats, each within the timeout of the one before, count as packet loss. Microseconds.
+    // This many heartbeat gaps, each within the timeout (microseconds) of the previous one, count as packet loss.
     private const int MinGaps = 3;
     private const long GapTimeout = 3_000_000;
 
     private int _gaps;
     private long _lastGapAt;
 
-    /// <param name="beat">Its first.</param>
-    /// <param name="mac">It came from there.</param>
-    /// <param name="at">When, microseconds.</param>
-    public Peer(in Beat beat, MacAddress mac, long at)
+    /// <param name="heartbeat">The peer's first heartbeat.</param>
+    /// <param name="mac">The heartbeat's source address.</param>
+    /// <param name="at">Arrival time in microseconds.</param>
+    public Peer(in Heartbeat heartbeat, MacAddress mac, long at)
     {
-        (Incarnation, Mac, Call, State) = (beat.Incarnation, mac, beat.Call, PeerRules.First(at, beat.Sequence));
-        Take(beat);
+        (Incarnation, Mac, AdvertRequestId, State) = (heartbeat.Incarnation, mac, heartbeat.AdvertRequestId, PeerFailureDetector.Initial(at, heartbeat.Sequence));
+        UpdateAddresses(heartbeat);
     }
 
     public ulong Incarnation { get; }
 
     public MacAddress Mac { get; }
 
-    /// <summary>Its own ones there, IPv4 first: sources of its adverts.</summary>
+    /// <summary>The peer's own addresses on this segment, IPv4 first. They are the sources of its adverts.</summary>
     public WireAddress[] Addresses { get; private set; } = [];
 
-    /// <summary>Its last question who is Master.</summary>
-    public byte Call { get; set; }
+    /// <summary>The counter in the peer's last heartbeat. A change asks Masters to send an advert.</summary>
+    public byte AdvertRequestId { get; set; }
 
     public PeerState State { get; set; }
 
@@ -47,24 +47,23 @@ internal sealed class Peer
     /// <param name="now">Microseconds.</param>
     public bool IsLossy(long now) => _gaps == MinGaps && now - _lastGapAt < GapTimeout;
 
-    /// <summary>Whether a beat names the addresses that are known.</summary>
-    public bool IsAt(in Beat beat)
+    /// <summary>Whether the heartbeat lists the addresses already known.</summary>
+    public bool HasSameAddresses(in Heartbeat heartbeat)
     {
-        for (var i = 0; i < Addresses.Length && i < beat.Count; i++)
+        for (var i = 0; i < Addresses.Length && i < heartbeat.Count; i++)
         {
-            if (Addresses[i] != beat[i])
+            if (Addresses[i] != heartbeat[i])
                 return false;
         }
 
-        return Addresses.Length == beat.Count;
+        return Addresses.Length == heartbeat.Count;
     }
 
-    /// <summary>Its addresses are others now.</summary>
-    public void Take(in Beat beat)
+    public void UpdateAddresses(in Heartbeat heartbeat)
     {
-        var addresses = new WireAddress[beat.Count];
+        var addresses = new WireAddress[heartbeat.Count];
         for (var i = 0; i < addresses.Length; i++)
-            addresses[i] = beat[i];
+            addresses[i] = heartbeat[i];
         Addresses = addresses;
     }
 }

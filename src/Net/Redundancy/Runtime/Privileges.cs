@@ -3,7 +3,7 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>The Linux capabilities that the engine cannot do without, capabilities(7).</summary>
+/// <summary>The Linux capabilities that the engine requires; see capabilities(7).</summary>
 internal static class Privileges
 {
     private static readonly (int Bit, string Name, string Use)[] Needed =
@@ -13,7 +13,7 @@ internal static class Privileges
     ];
 
     /// <summary>Checks the calling thread.</summary>
-    /// <exception cref="LinkException">Names the first that is missing.</exception>
+    /// <exception cref="LinkException">A capability is missing. The message names the first one.</exception>
     public static void Demand() => Demand(File.ReadLines("/proc/thread-self/status"));
 
     /// <summary>Checks the lines of a /proc status file, proc_pid_status(5).</summary>

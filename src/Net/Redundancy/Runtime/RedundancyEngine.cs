@@ -8,11 +8,11 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// <see cref="IRedundancyEngine"/> on Linux: one real-time thread for adverts, timers and addresses, one thread for those who
-/// are to be told, one capturing thread per interface, and a crash guard. Sockets belong to the network namespace of the thread
-/// that calls <see cref="Start"/>.
+/// The Linux implementation of <see cref="IRedundancyEngine"/>. It has a real-time thread for adverts, timers and addresses, a notifier
+/// thread, one capture thread per interface, and a crash guard. Sockets belong to the network namespace of the thread that calls
+/// <see cref="Start"/>.
 /// </summary>
-public sealed class RedundancyEngine : IRedundancyEngine, IErrands
+public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 {
     private static readonly TimeSpan DropReportInterval = TimeSpan.FromMinutes(1);
 
@@ -21,13 +21,13 @@ public sealed class RedundancyEngine : IRedundancyEngine, IErrands
     private readonly DropLog _drops = new(Stopwatch.Frequency * (long)DropReportInterval.TotalSeconds);
     private readonly Notifier _notifier;
     private readonly RedundancyLoop _loop;
-    private readonly CrashBook _book;
-    private readonly LinkKeeper _links;
+    private readonly CrashCleanupList _cleanup;
+    private readonly LinkManager _links;
     private readonly Nft _nft = new();
-    private readonly AcceptKeeper _rules;
-    private readonly ArpKeeper _arpRules;
-    private readonly VirtualMacKeeper _virtualMacs;
-    private readonly KernelStates _states;
+    private readonly AcceptFilter _acceptFilter;
+    private readonly ArpFilter _arpFilter;
+    private readonly VirtualMacManager _virtualMacs;
+    private readonly KernelStateMonitor _states;
     private Thread? _thread;
     private int _isDisposed;
 
@@ -36,19 +36,19 @@ public sealed class RedundancyEngine : IRedundancyEngine, IErrands
         _options = options;
         _notifier = new Notifier(options.Notice, options.Trace);
         _loop = new RedundancyLoop(_table, _notifier, _drops, this, options.Cluster, nodeEnded: options.NodeEnded, wire: options.Wire);
-        _book = new CrashBook(_notifier, _nft);
-        _links = new LinkKeeper(_loop, options, _book, _notifier);
-        _states = new KernelStates(options.News);
-        _rules = new AcceptKeeper(_book, _notifier, _nft, _states);
-        _arpRules = new ArpKeeper(_book, _notifier, _nft, _states);
-        _virtualMacs = new VirtualMacKeeper(_loop, _book, _notifier, options.Arp, _states);
+        _cleanup = new CrashCleanupList(_notifier, _nft);
+        _links = new LinkManager(_loop, options, _cleanup, _notifier);
+        _states = new KernelStateMonitor(options.DriftEvents);
+        _acceptFilter = new AcceptFilter(_cleanup, _notifier, _nft, _states);
+        _arpFilter = new ArpFilter(_cleanup, _notifier, _nft, _states);
+        _virtualMacs = new VirtualMacManager(_loop, _cleanup, _notifier, options.Arp, _states);
     }
 
     public RedundancyCounters Counters => new(
         _loop.Sender.Sent,
         _loop.Receiver.Received,
         _drops.Read(),
-        TimeSpan.FromMicroseconds(_loop.Stalls.Largest),
+        TimeSpan.FromMicroseconds(_loop.Stalls.MaxLateness),
         _loop.Stalls.Count)
     {
         AdvertsUnsent = _loop.Sender.Unsent,
@@ -56,7 +56,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IErrands
     };
 
     /// <summary>Checks the privileges, opens the interfaces, warms up and starts the threads.</summary>
-    /// <exception cref="LinkException">A capability is missing, or an interface, or its address; the message is one sentence.</exception>
+    /// <exception cref="LinkException">A capability, an interface or its address is missing. The message is one sentence.</exception>
     public static RedundancyEngine Start(IEnumerable<RedundancyLink> links, RedundancyOptions? options = null)
     {
         Privileges.Demand();
@@ -66,11 +66,11 @@ public sealed class RedundancyEngine : IRedundancyEngine, IErrands
             foreach (var link in links)
                 engine._links.Open(link);
             if (engine._options.CrashGuard)
-                engine._book.StartGuard(engine._options.KeptOpen);
-            engine._notifier.Post(engine._rules.Sweep);
-            engine._notifier.Post(engine._arpRules.Sweep);
-            engine._notifier.Post(engine._virtualMacs.Sweep);
-            engine._notifier.Post(engine.LookAfterStates);
+                engine._cleanup.StartGuard(engine._options.KeptOpen);
+            engine._notifier.Post(engine._acceptFilter.RemoveLeftovers);
+            engine._notifier.Post(engine._arpFilter.RemoveLeftovers);
+            engine._notifier.Post(engine._virtualMacs.RemoveLeftovers);
+            engine._notifier.Post(engine.CheckKernelState);
             WarmUp.Run(engine._notifier);
         }
         catch
@@ -96,19 +96,19 @@ public sealed class RedundancyEngine : IRedundancyEngine, IErrands
         if (Volatile.Read(ref _isDisposed) != 0)
             return;
         var link = _links.Open(new RedundancyLink(vip.Interface, null));
-        _book.Add(vip);
-        _notifier.Post(_arpRules.Renew);
-        if (!CrashBook.Denies(vip))
+        _cleanup.Add(vip);
+        _notifier.Post(_arpFilter.ScheduleUpdate);
+        if (!CrashCleanupList.RejectsPackets(vip))
         {
             _loop.Post(() => _loop.Vips.Open(vip, priority, link));
-            _notifier.Post(() => _ = _rules.TrySet());
+            _notifier.Post(() => _ = _acceptFilter.TryApply());
             return;
         }
 
-        // Its addresses take no packets: it opens once the rules for that stand.
+        // The VIP must not accept packets, so it opens only after its filter rules are installed.
         _notifier.Post(() =>
         {
-            if (_book.Has(vip) && _rules.TrySet())
+            if (_cleanup.Has(vip) && _acceptFilter.TryApply())
                 _loop.Post(() => _loop.Vips.Open(vip, priority, link));
         });
     }
@@ -119,34 +119,35 @@ public sealed class RedundancyEngine : IRedundancyEngine, IErrands
 
     public void SuspectNode(IPAddress address) => _loop.Post(() => _loop.SuspectNode(WireAddress.From(address)));
 
-    public void ExpectNodes(int others) => _loop.Post(() => _loop.Calm.Others = others);
+    public void ExpectNodes(int others) => _loop.Post(() => _loop.Throttle.ExpectedPeers = others);
 
     public void SetTrack(string track, TrackEffect effect, string detail) => _loop.Post(() => _loop.Vips.SetTrack(track, effect, detail));
 
     public void Close(string vip, string cause)
     {
         _loop.Post(() => _loop.Vips.Close(vip, cause));
-        _book.Remove(vip);
-        _notifier.Post(_rules.Relax);
-        _notifier.Post(_arpRules.Renew);
+        _cleanup.Remove(vip);
+        _notifier.Post(_acceptFilter.ScheduleUpdate);
+        _notifier.Post(_arpFilter.ScheduleUpdate);
     }
 
-    public IDisposable Subscribe(Action<VipTransition> observer, Action? present = null)
+    public IDisposable Subscribe(Action<VipTransition> observer, Action? onSnapshotComplete = null)
     {
         var subscription = new Subscription(observer);
-        _loop.Post(() => _loop.Vips.Subscribe(subscription, present));
+        _loop.Post(() => _loop.Vips.Subscribe(subscription, onSnapshotComplete));
         return subscription;
     }
 
-    public IDisposable WatchNodes(Action<NodeLife> observer)
+    public IDisposable WatchNodes(Action<NodeLiveness> observer)
     {
-        var added = new PeerNews.Observer(observer);
+        var added = new PeerEvents.Observer(observer);
         _loop.Post(() => _loop.Add(added));
         return added;
     }
 
     /// <summary>
-    /// Hands over or releases every VIP (within <see cref="RedundancyMachine.LongestHandover"/>), tells the subscribers and ends the threads.
+    /// Hands over or releases every VIP (within <see cref="RedundancyMachine.MaxHandoverTime"/>), notifies the subscribers and stops the
+    /// threads.
     /// </summary>
     public void Dispose()
     {
@@ -155,43 +156,43 @@ public sealed class RedundancyEngine : IRedundancyEngine, IErrands
         _links.Close();
         _loop.Post(() => _loop.Stop("engine stopped"));
         _thread?.Join();
-        _notifier.Post(_rules.Clear);
-        _notifier.Post(_arpRules.Dispose);
+        _notifier.Post(_acceptFilter.Clear);
+        _notifier.Post(_arpFilter.Dispose);
         _notifier.Post(_nft.Dispose);
         _notifier.Dispose();
-        _book.StopGuard();
+        _cleanup.StopGuard();
         _links.ClosePorts();
         _loop.Dispose();
         _table.Dispose();
     }
 
-    void IErrands.Repair(EngineLink link) => _notifier.Post(() => _links.Repair(link));
+    void IBackgroundWork.ReopenPort(EngineLink link) => _notifier.Post(() => _links.ReopenPort(link));
 
-    void IErrands.SeekLinkLocal(EngineLink link) => _notifier.Post(() => _links.SeekLinkLocal(link));
+    void IBackgroundWork.FindLinkLocal(EngineLink link) => _notifier.Post(() => _links.FindLinkLocal(link));
 
-    void IErrands.AskAnew(EngineLink link) => _notifier.Post(() => LinkKeeper.AskAnew(link));
+    void IBackgroundWork.ResetFailedNeighbours(EngineLink link) => _notifier.Post(() => LinkManager.ResetFailedNeighbours(link));
 
-    void IErrands.CheckV4(EngineLink link) => _notifier.Post(() => _links.CheckV4(link));
+    void IBackgroundWork.CheckV4(EngineLink link) => _notifier.Post(() => _links.CheckV4(link));
 
-    void IErrands.TellOfRemoval(VipMachine machine, WireAddress address) => _notifier.Post(() => _options.News.Tell(new SystemNews.Loss(
-        $"address {address.ToIPAddress()} of VIP {machine.Vip.Name} on {machine.Vip.VirtualMac?.Link ?? machine.Link.Name}", Refusal: null)));
+    void IBackgroundWork.ReportAddressRemoved(VipMachine machine, WireAddress address) => _notifier.Post(() => _options.DriftEvents.Report(new KernelDriftEvents.Loss(
+        $"address {address.ToIPAddress()} of VIP {machine.Vip.Name} on {machine.Vip.VirtualMac?.Link ?? machine.Link.Name}", Error: null)));
 
-    void IErrands.SeekNeighbours(VipMachine machine) => _links.SeekNeighbours(machine);
+    void IBackgroundWork.FindNeighbours(VipMachine machine) => _links.FindNeighbours(machine);
 
-    void IErrands.MakeLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Make(machine));
+    void IBackgroundWork.CreateLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Create(machine));
 
-    void IErrands.DropLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Drop(machine));
+    void IBackgroundWork.DeleteLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Delete(machine));
 
-    void IErrands.LowerLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Lower(machine));
+    void IBackgroundWork.SetLinkDown(VipMachine machine) => _notifier.Post(() => _virtualMacs.SetDown(machine));
 
-    private void LookAfterStates()
+    private void CheckKernelState()
     {
-        // What an end takes away is no loss.
+        // State removed by shutdown is not drift.
         if (Volatile.Read(ref _isDisposed) != 0)
             return;
-        _notifier.Delay(KernelStates.Interval, LookAfterStates);
+        _notifier.Delay(KernelStateMonitor.Interval, CheckKernelState);
         _states.Check();
-        _arpRules.Follow();
+        _arpFilter.Update();
     }
 
     private void Run()

@@ -9,12 +9,12 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// What the redundancy thread does: waits for a command, a frame, a change of a link or a timer, and hands it to the object whose job it is.
-/// No locks, no waiting for anybody, and no allocation per frame, advert or timer.
+/// The event loop of the redundancy thread. Waits for a command, frame, link change or timer, and dispatches it. It takes no locks, does no
+/// blocking work, and does not allocate per frame, advert or timer.
 /// </summary>
 internal sealed class RedundancyLoop : IDisposable
 {
-    // What the thread can wake for but time, as bits.
+    // Bit flags for the wake-up reasons other than a timeout.
     private const ulong Signal = 1;
     private const ulong Notice = 2;
 
@@ -26,52 +26,52 @@ internal sealed class RedundancyLoop : IDisposable
     private readonly Epoll _epoll = new(2);
     private readonly VipTable _vips = new();
     private readonly VipStepper _stepper;
-    private readonly RivalWatch _rivals;
-    private readonly Renewal _renewal;
+    private readonly AddressConflictDetector _conflicts;
+    private readonly AddressRenewal _renewal;
     private readonly StallDemotion _demotion;
-    private readonly PeerWatch _peers;
-    private readonly TogetherWatch _together;
+    private readonly HeartbeatMonitor _peers;
+    private readonly SyncGroupMonitor _syncGroups;
     private readonly WireObserver _observer;
     private readonly DropLog _drops;
     private readonly Notifier _notifier;
     private ulong _ready;
     private bool _isStopping;
 
-    /// <param name="cluster">Its name.</param>
-    /// <param name="findInterface">Asks the system what an interface is now.</param>
+    /// <param name="cluster">The cluster name.</param>
+    /// <param name="findInterface">Queries the current state of an interface.</param>
     /// <param name="nodeEnded">See <see cref="RedundancyOptions.NodeEnded"/>.</param>
     /// <param name="wire">Receives what the loop observes.</param>
-    public RedundancyLoop(IAddressTable table, Notifier notifier, DropLog drops, IErrands errands, string cluster = "", Func<string, InterfaceInfo?>? findInterface = null,
+    public RedundancyLoop(IAddressTable table, Notifier notifier, DropLog drops, IBackgroundWork background, string cluster = "", Func<string, InterfaceInfo?>? findInterface = null,
         Action<ImmutableArray<IPAddress>>? nodeEnded = null, WireMonitor? wire = null)
     {
         (_notifier, _drops) = (notifier, drops);
         _epoll.Add(_wake.Fd, EpollEvents.In, Signal);
         _epoll.Add(_watcher.Fd, EpollEvents.In, Notice);
         var find = findInterface ?? InterfaceInfo.Find;
-        var addresses = new AddressHolder(table, _vips, errands, notifier);
+        var addresses = new VipAddressManager(table, _vips, background, notifier);
         Stalls = new StallMeter(_vips, notifier);
         Sender = new AdvertSender(notifier);
         Announcer = new Announcer(_vips, notifier);
-        _stepper = new VipStepper(_vips, Sender, addresses, Announcer, errands, notifier);
+        _stepper = new VipStepper(_vips, Sender, addresses, Announcer, background, notifier);
         Receiver = new AdvertReceiver(_stepper, notifier);
-        _rivals = new RivalWatch(_vips, _stepper, Announcer, notifier);
-        _renewal = new Renewal(_vips, addresses, _stepper, Stalls);
+        _conflicts = new AddressConflictDetector(_vips, _stepper, Announcer, notifier);
+        _renewal = new AddressRenewal(_vips, addresses, _stepper, Stalls);
         _demotion = new StallDemotion(_vips, _stepper);
-        _peers = new PeerWatch(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
+        _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
         _observer = new WireObserver(_vips, notifier, wire ?? new WireMonitor(TimeProvider.System));
-        _together = new TogetherWatch(_vips, _stepper);
-        Vips = new VipControl(_vips, _stepper, addresses, Announcer, errands, notifier) { Opened = Begin };
-        VipLinks = new VipLinks(_vips, _stepper, addresses, errands, find);
-        Links = new LinkFollower(_vips, _stepper, VipLinks, errands, _renewal, find, (delay, job) => notifier.Post(() => notifier.Delay(delay, () => Post(job))));
+        _syncGroups = new SyncGroupMonitor(_vips, _stepper);
+        Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier) { Opened = OnVipOpened };
+        VipLinks = new VipLinks(_vips, _stepper, addresses, background, find);
+        Links = new LinkStateHandler(_vips, _stepper, VipLinks, background, _renewal, find, (delay, job) => notifier.Post(() => notifier.Delay(delay, () => Post(job))));
     }
 
     public VipControl Vips { get; }
 
-    public LinkFollower Links { get; }
+    public LinkStateHandler Links { get; }
 
     public VipLinks VipLinks { get; }
 
-    public Calm Calm => _peers.Calm;
+    public AdvertThrottle Throttle => _peers.Throttle;
 
     public Announcer Announcer { get; }
 
@@ -81,21 +81,21 @@ internal sealed class RedundancyLoop : IDisposable
 
     public StallMeter Stalls { get; }
 
-    /// <summary>Has a command run on the redundancy thread. Any thread; returns at once.</summary>
+    /// <summary>Queues a command for the redundancy thread. Thread-safe and non-blocking.</summary>
     public void Post(Action command)
     {
         _commands.Enqueue(command);
         _wake.Signal();
     }
 
-    /// <summary>Has somebody hear of the life of other nodes.</summary>
-    public void Add(PeerNews.Observer observer) => _peers.News.Add(observer, _vips.Links);
+    /// <summary>Subscribes an observer to peer liveness changes.</summary>
+    public void Add(PeerEvents.Observer observer) => _peers.Events.Add(observer, _vips.Links);
 
-    /// <summary>The process of another node seems to have ended.</summary>
-    /// <param name="address">One of the node's own.</param>
-    public void SuspectNode(WireAddress address) => _peers.Close(address);
+    /// <summary>Reports that another node's process seems to have exited.</summary>
+    /// <param name="address">One of that node's own addresses.</param>
+    public void SuspectNode(WireAddress address) => _peers.OnConnectionsClosed(address);
 
-    /// <summary>Takes frames of an interface from now on.</summary>
+    /// <summary>Starts processing the frames of an interface.</summary>
     public void Add(EngineLink link)
     {
         link.Connect(_wake.Signal, _drops, _notifier);
@@ -105,12 +105,12 @@ internal sealed class RedundancyLoop : IDisposable
     /// <summary>The body of the thread; returns when everything is closed after <see cref="Stop"/>.</summary>
     public void Run()
     {
-        // The turn is a method of its own: one that never returns is never compiled anew for speed.
+        // The loop body is a separate method, because a method that never returns is never recompiled with optimizations.
         while (!_isStopping || _vips.Count > 0)
-            Turn();
+            RunOnce();
     }
 
-    /// <summary>Hands everything over or releases it, and ends the thread when that is done.</summary>
+    /// <summary>Hands over or releases all VIPs, and then ends the thread.</summary>
     public void Stop(string cause)
     {
         _isStopping = true;
@@ -118,15 +118,15 @@ internal sealed class RedundancyLoop : IDisposable
     }
 
     /// <summary>
-    /// Everything that is due now. Frames come before timers, so that an advert that waited while the thread was held up
-    /// counts before the timer that it would have restarted, and before an address is renewed that another node has by now.
+    /// Processes everything that is due. Frames come first, so an advert that was queued during a stall is handled before the timer that it
+    /// would have restarted, and before the renewal of an address that another node has taken over.
     /// </summary>
-    public void Pass()
+    public void ProcessPending()
     {
         if ((_ready & Signal) != 0)
             _wake.Drain();
         Stalls.BeginPass();
-        if (_renewal.Next != TimerTable.Never && !_renewal.IsInTime)
+        if (_renewal.Next != TimerTable.Never && !_renewal.IsWithinLifetime)
             _demotion.Demote(Ticks.Now);
         while (_commands.TryDequeue(out var command))
         {
@@ -135,19 +135,19 @@ internal sealed class RedundancyLoop : IDisposable
         }
 
         while ((_ready & Notice) != 0 && _watcher.TryNext(out var notice))
-            Links.Follow(notice);
-        Vips.Delays.Pass();
+            Links.OnLinkNotice(notice);
+        Vips.Delays.Poll();
         var now = Ticks.Now;
-        _renewal.HoldAfterStall(now, now - Math.Min(_vips.Timers.Next, _peers.Next));
+        _renewal.DeferAfterStall(now, now - Math.Min(_vips.Timers.Next, _peers.Next));
         foreach (var link in _vips.Links)
-            TakeFrames(link);
+            ProcessFrames(link);
         if (now >= _renewal.Next)
             _renewal.Renew();
         _demotion.RestoreIfDue(now);
-        _peers.Pass();
+        _peers.Poll();
         FireTimers();
-        _together.Look();
-        _rivals.Probe(now);
+        _syncGroups.Poll();
+        _conflicts.Probe(now);
         _observer.Poll(now);
     }
 
@@ -158,71 +158,72 @@ internal sealed class RedundancyLoop : IDisposable
         _epoll.Dispose();
     }
 
-    private void Turn()
+    private void RunOnce()
     {
         var timers = Math.Min(_vips.Timers.Next, Vips.Delays.Next);
         var next = Math.Min(timers, _peers.Next);
         Wait(next == TimerTable.Never ? -1 : Math.Max(0, next - Ticks.Now) * NanosecondsPerTick);
 
-        // Most wake-ups of an idle node are for a beat: they cost by how much code they touch. A renewal waits for one.
+        // Most wake-ups of an idle node are for a heartbeat, and their cost depends on how much code they touch. A renewal waits for such a
+        // wake-up.
         if (_ready != 0 || Math.Min(timers, _renewal.Next) <= Ticks.Now)
         {
-            Pass();
+            ProcessPending();
             return;
         }
 
         Stalls.BeginPass();
-        _peers.Pass();
+        _peers.Poll();
     }
 
     private void Wait(long nanoseconds)
     {
         _ready = 0;
-        for (var i = _epoll.WaitFinely(nanoseconds) - 1; i >= 0; i--)
+        for (var i = _epoll.WaitNanoseconds(nanoseconds) - 1; i >= 0; i--)
             _ready |= _epoll.TokenAt(i);
     }
 
-    /// <summary>A VIP was opened: what goes on as long as one is there begins.</summary>
-    private void Begin()
+    /// <summary>Starts the periodic work that runs while any VIP is open.</summary>
+    private void OnVipOpened()
     {
         _renewal.Begin();
         _peers.Begin();
     }
 
-    private void TakeFrames(EngineLink link)
+    private void ProcessFrames(EngineLink link)
     {
-        // No more than were there at first: while frames come in faster than this, timers must still fire.
+        // Process only the frames queued at the start, so that timers still fire during a flood.
         for (var left = link.Frames.Count; left > 0 && link.Frames.TryRead(out var frame); left--)
         {
             _stepper.CausedAt = link.Frames.ArrivedAt;
             if (!AddressClaim.TryRead(frame, out var claim))
                 link.Drop(Receiver.Receive(link, frame));
             else if (claim.Mac != link.Mac)
-                TakeClaim(link, claim, MacAddress.Read(frame));
+                ProcessClaim(link, claim, MacAddress.Read(frame));
             link.Frames.Release();
         }
     }
 
-    private void TakeClaim(EngineLink link, in AddressClaim claim, MacAddress destination)
+    private void ProcessClaim(EngineLink link, in AddressClaim claim, MacAddress destination)
     {
-        if (!claim.AnswerTo.IsNone)
-            Announcer.TakeAnswer(link, claim, destination);
-        _rivals.Take(link, claim);
+        if (!claim.ReplyTo.IsNone)
+            Announcer.OnProbeReply(link, claim, destination);
+        _conflicts.OnClaim(link, claim);
     }
 
     private void FireTimers()
     {
-        while (_vips.Timers.TryTake(Ticks.Now, out var slot, out var timer, out var due))
+        while (_vips.Timers.TryDequeueDue(Ticks.Now, out var slot, out var timer, out var due))
         {
             var machine = _vips.BySlot[slot]!;
             var now = Ticks.Now;
             Stalls.Measure(now - due, now);
-            if (timer == RedundancyTimer.MasterDown && _together.MustWait(machine, now))
+            if (timer == RedundancyTimer.MasterDown && _syncGroups.TryDeferTakeover(machine, now))
                 continue;
             _stepper.CausedAt = due;
             if (timer == RedundancyTimer.Claim)
-                _rivals.Report(machine);
-            _stepper.Step(machine, RedundancyEvent.Fired(timer, Stalls.Distrust(machine, now - due, now)));
+                _conflicts.Report(machine);
+            _stepper.Step(machine, RedundancyEvent.Fired(timer, Stalls.EffectiveLateness(machine, now - due, now)));
         }
     }
 }

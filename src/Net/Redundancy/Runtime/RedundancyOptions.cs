@@ -6,53 +6,57 @@ using HaActors.Net.Status;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>An interface that the engine uses.</summary>
-/// <param name="Interface">Name.</param>
-/// <param name="Address">The node's own IPv4 address there, source of its adverts; null: the interface's primary one.</param>
-/// <param name="NeedsV4">Whether the interface must have such an address; false where only VIPs of IPv6 are.</param>
+/// <param name="Interface">The interface name.</param>
+/// <param name="Address">The node's own IPv4 address, used as the advert source; null for the interface's primary address.</param>
+/// <param name="NeedsV4">Whether the interface must have such an address; false if it has only IPv6 VIPs.</param>
 public sealed record RedundancyLink(string Interface, IPAddress? Address, bool NeedsV4 = true);
 
-/// <summary>What an engine can be told at its start.</summary>
+/// <summary>Startup options of the redundancy engine.</summary>
 public sealed record RedundancyOptions
 {
-    /// <summary>SCHED_FIFO priority of the redundancy thread, 1-99; 0: ordinary. Not being permitted is a notice, no failure.</summary>
+    /// <summary>
+    /// SCHED_FIFO priority of the redundancy thread, 1-99; 0 for normal scheduling. A missing permission is logged and is not an error.
+    /// </summary>
     public int RealtimePriority { get; init; } = 50;
 
-    /// <summary>Whether the process's memory is locked. Not being permitted is a notice, no failure.</summary>
+    /// <summary>Whether to lock the process's memory. A missing permission is logged and is not an error.</summary>
     public bool LockMemory { get; init; } = true;
 
-    /// <summary>Whether a child process takes the addresses off when this process crashes.</summary>
+    /// <summary>Whether a child process removes the addresses if this process crashes.</summary>
     public bool CrashGuard { get; init; } = true;
 
     /// <summary>
-    /// A descriptor that the crash guard keeps open until the addresses are gone; negative: none. The kernel passes packets on as long as it is open, and would take
-    /// them for this machine's own after that.
+    /// A descriptor that the crash guard keeps open until the addresses are removed; negative for none. The kernel forwards packets while
+    /// it is open, and would treat them as local after that.
     /// </summary>
     public int KeptOpen { get; init; } = -1;
 
-    /// <summary>Name of the cluster: its nodes watch over each other.</summary>
+    /// <summary>The cluster name. Nodes with the same name monitor each other.</summary>
     public string Cluster { get; init; } = "";
 
-    /// <summary>Shared with who else changes them in this process.</summary>
+    /// <summary>Shared with the other components of this process that change ARP settings.</summary>
     public ArpSettings Arp { get; init; } = new();
 
-    /// <summary>Hears what other programs take away.</summary>
-    public SystemNews News { get; init; } = new();
+    /// <summary>Receives reports of kernel state that other programs have removed.</summary>
+    public KernelDriftEvents DriftEvents { get; init; } = new();
 
-    /// <summary>Receives the owners, rivals and heartbeats that the engine observes; null: they are not needed.</summary>
+    /// <summary>Receives the owners, conflicts and heartbeats that the engine observes; null if not needed.</summary>
     public WireMonitor? Wire { get; init; }
 
-    /// <summary>Hears of a node that serves nobody any more, by its addresses; called on the redundancy thread, and must not wait.</summary>
+    /// <summary>
+    /// Called with the addresses of a node that no longer serves traffic. Runs on the redundancy thread and must not block.
+    /// </summary>
     public Action<ImmutableArray<IPAddress>> NodeEnded { get; init; } = _ => { };
 
-    /// <summary>Takes one sentence for the operator; called on the engine's notifying thread.</summary>
+    /// <summary>Receives one-sentence messages for the operator, on the notifier thread.</summary>
     public Action<string> Notice { get; init; } = _ => { };
 
-    /// <summary>Takes one line for each decision of each VIP's machine, on the same thread; null: nobody wants them.</summary>
+    /// <summary>Receives a line for each state machine decision, on the notifier thread; null disables tracing.</summary>
     public Action<string>? Trace { get; init; }
 
-    /// <summary>Opens the port of an interface; another one serves tests.</summary>
+    /// <summary>Opens the port of an interface. Tests replace it.</summary>
     public Func<InterfaceInfo, ILinkPort> OpenPort { get; init; } = info => new PcapLinkPort(info);
 
-    /// <summary>Opens an interface for beats; another one serves tests.</summary>
-    public Func<InterfaceInfo, IBeatPort> OpenBeats { get; init; } = info => new BeatPort(info.Index);
+    /// <summary>Opens the heartbeat socket of an interface. Tests replace it.</summary>
+    public Func<InterfaceInfo, IHeartbeatSocket> OpenHeartbeatSocket { get; init; } = info => new HeartbeatSocket(info.Index);
 }

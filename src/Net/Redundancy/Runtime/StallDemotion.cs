@@ -17,7 +17,7 @@ internal sealed class StallDemotion(VipTable vips, VipStepper stepper)
         SetStalled(true);
     }
 
-    /// <summary>Restores the Masters that nobody has replaced. A replaced one is restored by its next planned priority.</summary>
+    /// <summary>Restores the Masters that were not replaced. A replaced one is restored by its next planned priority.</summary>
     public void RestoreIfDue(long now)
     {
         if (now < _restoreAt)
@@ -33,7 +33,7 @@ internal sealed class StallDemotion(VipTable vips, VipStepper stepper)
             if (vips.BySlot[slot] is not { State.State: VipState.Master, IsClosing: false } machine)
                 continue;
             machine.WasStalled = wasStalled;
-            stepper.Step(machine, RedundancyEvent.NewPriority(machine.Effective, false));
+            stepper.Step(machine, RedundancyEvent.NewPriority(machine.EffectivePriority, false));
         }
     }
 }

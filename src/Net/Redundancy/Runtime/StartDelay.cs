@@ -1,14 +1,14 @@
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Lets VIPs wait after the start of the process (keepalived vrrp_startup_delay). Belongs to the redundancy thread.</summary>
+/// <summary>Delays VIPs after process start (keepalived's vrrp_startup_delay). Redundancy thread only.</summary>
 internal sealed class StartDelay(VipTable vips, VipStepper stepper, Notifier notifier)
 {
     private readonly long _started = Ticks.Now;
 
-    /// <summary>When the next VIP may take part; <see cref="TimerTable.Never"/>: none waits.</summary>
+    /// <summary>When the next VIP may join the election; <see cref="TimerTable.Never"/> if none is waiting.</summary>
     public long Next { get; private set; } = TimerTable.Never;
 
-    /// <summary>Lets a VIP wait for what is left of its delay; one that is opened later has none.</summary>
+    /// <summary>Delays a VIP for the rest of its startup delay. A VIP opened after that time starts immediately.</summary>
     public void Begin(VipMachine machine)
     {
         var until = _started + (long)(machine.Vip.StartupDelay.TotalSeconds * Ticks.PerSecond);
@@ -19,8 +19,8 @@ internal sealed class StartDelay(VipTable vips, VipStepper stepper, Notifier not
         notifier.Notice($"VIP {machine.Vip.Name} takes no part until {machine.Vip.StartupDelay.TotalSeconds:0.###} s after the start (startup-delay).");
     }
 
-    /// <summary>Starts those whose delay is over.</summary>
-    public void Pass()
+    /// <summary>Starts the VIPs whose delay has elapsed.</summary>
+    public void Poll()
     {
         var now = Ticks.Now;
         if (now < Next)

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Ticks of the monotonic clock, in which the redundancy thread counts.</summary>
+/// <summary>The monotonic clock of the redundancy thread.</summary>
 internal static class Ticks
 {
     public static readonly long PerMicrosecond = Stopwatch.Frequency / 1_000_000;

@@ -3,12 +3,12 @@ using System.Numerics;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// The due times of all machines' timers, in ticks of the monotonic clock. A plain table: with at most a few hundred machines a
-/// scan of one number each costs less than keeping a heap in order.
+/// The due times of all state machine timers, in ticks of the monotonic clock. With at most a few hundred machines, scanning one value for
+/// each is cheaper than maintaining a heap.
 /// </summary>
 internal sealed class TimerTable
 {
-    /// <summary>No timer runs.</summary>
+    /// <summary>The due time of a timer that is not running.</summary>
     public const long Never = long.MaxValue;
 
     private static readonly int Kinds = Enum.GetValues<RedundancyTimer>().Length;
@@ -16,7 +16,7 @@ internal sealed class TimerTable
     private long[] _due = [];
     private long[] _earliest = [];
 
-    /// <summary>Makes room for a machine of this number, without timers. Allocates; not for the running of machines.</summary>
+    /// <summary>Prepares a slot with all timers stopped. Allocates, so do not call it on the hot path.</summary>
     public void Add(int slot)
     {
         if (slot >= _earliest.Length)
@@ -44,7 +44,7 @@ internal sealed class TimerTable
         _earliest[slot] = Never;
     }
 
-    /// <summary>When the next timer is due; <see cref="Never"/>: none runs.</summary>
+    /// <summary>When the next timer is due; <see cref="Never"/> if none is running.</summary>
     public long Next
     {
         get
@@ -57,7 +57,7 @@ internal sealed class TimerTable
     }
 
     /// <summary>Stops and returns the earliest timer that is due.</summary>
-    public bool TryTake(long now, out int slot, out RedundancyTimer timer, out long due)
+    public bool TryDequeueDue(long now, out int slot, out RedundancyTimer timer, out long due)
     {
         due = Next;
         (slot, timer) = (0, default);

@@ -3,24 +3,24 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>What the owners of the engine ask for: VIPs that open, change and close. Every method runs on the redundancy thread.</summary>
+/// <summary>Executes the engine's commands to open, change and close VIPs. Redundancy thread only.</summary>
 internal sealed class VipControl(
-    VipTable vips, VipStepper stepper, AddressHolder addresses, Announcer announcer, IErrands errands, Notifier notifier)
+    VipTable vips, VipStepper stepper, VipAddressManager addresses, Announcer announcer, IBackgroundWork background, Notifier notifier)
 {
-    private readonly TrackBook _tracks = new(vips, stepper);
+    private readonly TrackRegistry _tracks = new(vips, stepper);
 
     /// <summary>Called for each new VIP.</summary>
     public Action Opened { get; init; } = () => { };
 
-    /// <summary>VIPs that wait since the start of the process.</summary>
+    /// <summary>The VIPs that are waiting for their startup delay.</summary>
     public StartDelay Delays { get; } = new(vips, stepper, notifier);
 
     public void Open(VipSettings vip, byte priority, EngineLink link)
     {
         var machine = vips.Find(vip.Name);
-        if (machine is not null && !Continues(machine, vip, link))
+        if (machine is not null && !CanReconfigure(machine, vip, link))
         {
-            Close(machine, "settings changed", atOnce: true);
+            Close(machine, "settings changed", immediately: true);
             machine = null;
         }
 
@@ -28,7 +28,7 @@ internal sealed class VipControl(
         {
             // A VIP that was renamed may be opened before the old name is closed.
             if (link.Find(vip.Id, vip.IsV6) is { } former)
-                Close(former, $"vrid {vip.Id} is now that of {vip.Name}", atOnce: true);
+                Close(former, $"vrid {vip.Id} is now that of {vip.Name}", immediately: true);
             Start(vip, priority, link);
             return;
         }
@@ -40,8 +40,8 @@ internal sealed class VipControl(
         }
 
         if (!IsSame(machine.Vip, vip))
-            Adapt(machine, vip);
-        machine.Planned = priority;
+            Reconfigure(machine, vip);
+        machine.PlannedPriority = priority;
         machine.WasStalled &= machine.State.State == VipState.Master;
         _tracks.Apply(machine, isPlanned: true);
     }
@@ -51,8 +51,8 @@ internal sealed class VipControl(
         if (vips.Find(vip) is not { IsClosing: false } machine)
             return;
         machine.Reason = cause;
-        machine.Planned = priority;
-        stepper.Step(machine, RedundancyEvent.NewPriority(machine.Effective, isPlanned: true));
+        machine.PlannedPriority = priority;
+        stepper.Step(machine, RedundancyEvent.NewPriority(machine.EffectivePriority, isPlanned: true));
     }
 
     public void Suspect(string vip)
@@ -66,7 +66,7 @@ internal sealed class VipControl(
     public void Close(string vip, string cause)
     {
         if (vips.Find(vip) is { IsClosing: false } machine)
-            Close(machine, cause, atOnce: false);
+            Close(machine, cause, immediately: false);
     }
 
     public void CloseAll(string cause)
@@ -75,16 +75,16 @@ internal sealed class VipControl(
             Close(machine.Vip.Name, cause);
     }
 
-    public void Subscribe(Subscription subscription, Action? present = null)
+    public void Subscribe(Subscription subscription, Action? onSnapshotComplete = null)
     {
         notifier.Post(() => notifier.Add(subscription));
         foreach (var machine in vips.All)
             notifier.Post(Notification.Transition(machine, machine.State.State, machine.Since, subscription));
-        if (present is not null)
-            notifier.Post(present);
+        if (onSnapshotComplete is not null)
+            notifier.Post(onSnapshotComplete);
     }
 
-    private void Close(VipMachine machine, string cause, bool atOnce)
+    private void Close(VipMachine machine, string cause, bool immediately)
     {
         machine.IsClosing = true;
         if (machine.Vip.Together is not null)
@@ -92,7 +92,7 @@ internal sealed class VipControl(
         machine.Reason = cause;
         var before = machine.State.State;
         stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Shutdown));
-        if (atOnce && machine.State.State != VipState.Initialize)
+        if (immediately && machine.State.State != VipState.Initialize)
             stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Shutdown));
         if (before == VipState.Initialize)
             notifier.Post(Notification.Transition(machine, VipState.Initialize, Ticks.Now));
@@ -101,31 +101,31 @@ internal sealed class VipControl(
     private void Start(VipSettings vip, byte priority, EngineLink link)
     {
         var machine = vips.Add(vip, priority, link);
-        machine.SeekNeighbours = () => errands.SeekNeighbours(machine);
+        machine.FindNeighbours = () => background.FindNeighbours(machine);
         Opened();
-        if (vip.IsV6 || (machine.IsMixed && vip.Protocol == RedundancyProtocol.Carp))
-            errands.SeekLinkLocal(link);
+        if (vip.IsV6 || (machine.IsDualStack && vip.Protocol == RedundancyProtocol.Carp))
+            background.FindLinkLocal(link);
         Delays.Begin(machine);
         _tracks.Apply(machine);
         if (vip.VirtualMac is not null)
-            errands.MakeLink(machine);
+            background.CreateLink(machine);
         else if (machine.CanRun)
             stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Startup));
-        if (link.IsUp && link.LackOf(vip.IsV6) is null)
+        if (link.IsUp && link.UnavailableReason(vip.IsV6) is null)
             return;
 
-        // It changes no state by that; but whoever hears nothing of it takes it for able to have the VIP.
+        // The state does not change, but without a notification subscribers would assume that this node can hold the VIP.
         stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
         notifier.Post(Notification.Transition(machine, VipState.Initialize, Ticks.Now));
     }
 
-    /// <summary>Changes a running machine; addresses come and go without leaving the state.</summary>
-    private void Adapt(VipMachine machine, VipSettings vip)
+    /// <summary>Applies new settings to a running state machine. Adds and removes addresses without a state change.</summary>
+    private void Reconfigure(VipMachine machine, VipSettings vip)
     {
         var old = machine.Floating;
-        machine.Use(vip);
+        machine.ApplySettings(vip);
         vips.Refresh();
-        addresses.RemoveFormer(old, machine);
+        addresses.RemoveObsolete(old, machine);
         if (machine.State.State == VipState.Master)
         {
             if (!addresses.TryAdd(machine))
@@ -140,18 +140,18 @@ internal sealed class VipControl(
         stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.ParametersChanged));
     }
 
-    /// <summary>Whether a running machine can go on with the settings.</summary>
-    private static bool Continues(VipMachine machine, VipSettings vip, EngineLink link) =>
+    /// <summary>Whether the settings can be applied without restarting the state machine.</summary>
+    private static bool CanReconfigure(VipMachine machine, VipSettings vip, EngineLink link) =>
         machine.Link == link && machine.Vip.Id == vip.Id && machine.Vip.IsV6 == vip.IsV6 && machine.Vip.Protocol == vip.Protocol
         && machine.Vip.IsAddressOwner == vip.IsAddressOwner && machine.Vip.VirtualMac == vip.VirtualMac
         && (vip.VirtualMac is null || FamiliesOf(machine.Vip).SetEquals(FamiliesOf(vip)));
 
-    /// <summary>What the settings of a link of its own depend on.</summary>
+    /// <summary>The address families, which determine the settings of a virtual MAC link.</summary>
     private static HashSet<AddressFamily> FamiliesOf(VipSettings vip) => [.. vip.Addresses.Select(address => address.Address.AddressFamily)];
 
-    /// <summary>Whether nothing changed that the machine looks at.</summary>
+    /// <summary>Whether all settings that the state machine uses are equal.</summary>
     private static bool IsSame(VipSettings a, VipSettings b) =>
-        a.AdvertInterval == b.AdvertInterval && a.CalmInterval == b.CalmInterval && a.Password == b.Password && a.Preempt == b.Preempt && a.PreemptDelay == b.PreemptDelay && a.Garp == b.Garp
+        a.AdvertInterval == b.AdvertInterval && a.ThrottledInterval == b.ThrottledInterval && a.Password == b.Password && a.Preempt == b.Preempt && a.PreemptDelay == b.PreemptDelay && a.Garp == b.Garp
         && a.Together == b.Together && a.Checksum == b.Checksum && a.UnicastMinTtl == b.UnicastMinTtl
         && a.UnicastPeers.SequenceEqual(b.UnicastPeers) && a.Addresses.SequenceEqual(b.Addresses) && a.Track.SequenceEqual(b.Track);
 }

@@ -3,49 +3,49 @@ using HaActors.Net.Link;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// VIPs that are at a virtual MAC, on a link of their own. It is up on the Master only: what is down neither answers nor sends, so that a
-/// switch never learns a wrong way, and takes nothing that a switch floods. To put it up takes the kernel 0.1 ms; to put it down, make or
-/// remove it 10 ms and more, which is left to the notifying thread. The addresses come off before, at once. Belongs to the redundancy thread.
+/// Handles VIPs that have a virtual MAC on a dedicated link. The link is up only on the Master. A link that is down neither sends nor
+/// receives, so switches never learn a wrong port and flooded frames are ignored. Setting it up takes 0.1 ms. Setting it down, creating or
+/// deleting it takes 10 ms or more and runs on the notifier thread; the addresses are removed immediately beforehand. Redundancy thread
+/// only.
 /// </summary>
-internal sealed class VipLinks(VipTable vips, VipStepper stepper, AddressHolder addresses, IErrands errands, Func<string, InterfaceInfo?> find)
+internal sealed class VipLinks(VipTable vips, VipStepper stepper, VipAddressManager addresses, IBackgroundWork background, Func<string, InterfaceInfo?> find)
 {
-    /// <summary>The link of a VIP is there.</summary>
-    public void Take(VipMachine machine, int index)
+    public void OnLinkCreated(VipMachine machine, int index)
     {
-        if (machine.IsForgotten)
+        if (machine.IsRemoved)
             return;
         machine.VirtualLink = index;
-        machine.FollowInterface();
+        machine.UpdateFromInterface();
         if (machine is { CanRun: true, IsClosing: false })
             stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Startup));
     }
 
-    /// <summary>The link was put down although it is wanted, and with it went addresses of IPv6.</summary>
-    public void RaiseAgain(VipMachine machine)
+    /// <summary>Restores a link that was set down while still needed, which also removed its IPv6 addresses.</summary>
+    public void RestoreLink(VipMachine machine)
     {
-        if (!machine.IsForgotten && machine.State.State == VipState.Master && !addresses.TryAdd(machine))
+        if (!machine.IsRemoved && machine.State.State == VipState.Master && !addresses.TryAdd(machine))
             stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.EffectFailed));
     }
 
-    /// <summary>Somebody else has put a VIP's link down, or removed it.</summary>
-    public void Follow(in LinkNotice notice)
+    /// <summary>Handles a VIP's link being set down or deleted by another program.</summary>
+    public void OnLinkNotice(in LinkNotice notice)
     {
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
             if (vips.BySlot[slot] is not { VirtualLink: not 0 } machine)
                 continue;
             if (notice.Index == machine.VirtualLink ? notice.IsGone : notice.Index == 0 && find(machine.Vip.VirtualMac!.Link)?.Index != machine.VirtualLink)
-                Lose(machine);
+                OnLinkLost(machine);
             else if (notice.Index == machine.VirtualLink && !notice.HasCarrier && machine.Link.IsUp)
-                RaiseAgain(machine);
+                RestoreLink(machine);
         }
     }
 
-    private void Lose(VipMachine machine)
+    private void OnLinkLost(VipMachine machine)
     {
         machine.VirtualLink = 0;
         stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
-        if (!machine.IsForgotten)
-            errands.MakeLink(machine);
+        if (!machine.IsRemoved)
+            background.CreateLink(machine);
     }
 }

@@ -6,30 +6,30 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>One open VIP: its settings in the form that the wire needs, and the state of its machine. Belongs to the redundancy thread.</summary>
+/// <summary>An open VIP: its settings in wire format and the state of its state machine. Redundancy thread only.</summary>
 internal sealed class VipMachine
 {
     private const int TicksPerMicrosecond = (int)TimeSpan.TicksPerMicrosecond;
 
     private bool _wantsLink;
-    private bool _isForgotten;
+    private bool _isRemoved;
 
     public VipMachine(VipSettings vip, byte priority, EngineLink link, int slot)
     {
         Vip = vip;
         Link = link;
         Slot = slot;
-        Planned = priority;
-        Use(vip);
-        State = RedundancyState.Initial(Effective, Parameters.Interval);
+        PlannedPriority = priority;
+        ApplySettings(vip);
+        State = RedundancyState.Initial(EffectivePriority, Parameters.Interval);
     }
 
     public EngineLink Link { get; }
 
-    /// <summary>What the owners ask for, before tracks.</summary>
-    public byte Planned { get; set; }
+    /// <summary>The requested priority, before track weights.</summary>
+    public byte PlannedPriority { get; set; }
 
-    /// <summary>What the tracks of the VIP add to it.</summary>
+    /// <summary>The sum of the weights of the VIP's tracks.</summary>
     public int TrackWeight { get; set; }
 
     /// <summary>A track of the VIP has failed.</summary>
@@ -42,13 +42,13 @@ internal sealed class VipMachine
     /// The planned priority plus the track weights (keepalived.conf(5), track_file), or 255 for an address owner. A positive weight does
     /// not lift a backup into the range of <see cref="OwnerPriority"/>.
     /// </summary>
-    public byte Effective => Vip.IsAddressOwner
+    public byte EffectivePriority => Vip.IsAddressOwner
         ? byte.MaxValue
-        : (byte)Math.Clamp(Planned + TrackWeight, RedundancyMachine.LowestPriority, MaxPriority);
+        : (byte)Math.Clamp(PlannedPriority + TrackWeight, RedundancyMachine.MinPriority, MaxPriority);
 
-    private int MaxPriority => Math.Clamp(Planned, OwnerPriority.MaxBackup, WasStalled ? OwnerPriority.Isolated : OwnerPriority.Planned);
+    private int MaxPriority => Math.Clamp(PlannedPriority, OwnerPriority.MaxBackup, WasStalled ? OwnerPriority.Isolated : OwnerPriority.Planned);
 
-    /// <summary>Number in the timer table.</summary>
+    /// <summary>Index in the timer table.</summary>
     public int Slot { get; }
 
     public VipSettings Vip { get; private set; }
@@ -62,96 +62,95 @@ internal sealed class VipMachine
 
     public InterfaceAddress[] Addresses { get; private set; } = [];
 
-    /// <summary>Those that come and go with the state: none, if they are the node's own.</summary>
+    /// <summary>The addresses that are added and removed with the state. Empty for an address owner.</summary>
     public InterfaceAddress[] Floating => Vip.IsAddressOwner ? [] : Addresses;
 
-    /// <summary>Another VIP cannot be here that is to be on the same node.</summary>
+    /// <summary>True if another VIP of the same sync group cannot run on this node.</summary>
     public bool IsHeldBack { get; set; }
 
     public bool CanRun => IsReady && !IsHeldBack;
 
-    /// <summary>Whether its interface can carry it now: adverts need a source, a virtual MAC a link.</summary>
+    /// <summary>Whether the interface can carry the VIP now. Adverts need a source address, and a virtual MAC needs its link.</summary>
     public bool IsReady => Link.IsUp && !Parameters.Source.IsNone && !IsFaulted && DelayedUntil == 0 && (Vip.VirtualMac is null || VirtualLink != 0);
 
-    /// <summary>Hardware address that its addresses are at.</summary>
+    /// <summary>The MAC address that the VIP's addresses resolve to.</summary>
     public MacAddress Mac => Vip.VirtualMac is null ? Link.Mac : Vip.RouterMac;
 
     /// <summary>
-    /// Hardware address that its adverts come from. A virtual MAC (RFC 9568 section 7.3) only as long as it is here: switches learn from each
-    /// frame where it is, and adverts of a Backup or of a Master that has just yielded would lead them astray.
+    /// The source MAC address of adverts. The virtual MAC (RFC 9568 section 7.3) is used only while this node holds it. Switches learn from
+    /// every frame, so adverts from a Backup or a Master that has just yielded would mislead them.
     /// </summary>
     public MacAddress AdvertMac => Vip.VirtualMac is { FromOwnMac: false } && (State.State == VipState.Master || HasAddresses) ? Mac : Link.Mac;
 
-    /// <summary>Its addresses were put on their link, and not off it since.</summary>
+    /// <summary>True while the addresses are assigned to the link.</summary>
     public bool HasAddresses { get; set; }
 
-    /// <summary>With a virtual MAC: number of the link that carries it; 0: it is not there.</summary>
+    /// <summary>The interface index of the virtual MAC link; 0 if it does not exist.</summary>
     public int VirtualLink { get; set; }
 
-    /// <summary>Whether that link is to be up. Any thread.</summary>
+    /// <summary>Whether that link should be up. Thread-safe.</summary>
     public bool WantsLink
     {
         get => Volatile.Read(ref _wantsLink);
         set => Volatile.Write(ref _wantsLink, value);
     }
 
-    /// <summary>No longer one of the loop's. Any thread.</summary>
-    public bool IsForgotten
+    /// <summary>True once the VIP has been removed from the loop. Thread-safe.</summary>
+    public bool IsRemoved
     {
-        get => Volatile.Read(ref _isForgotten);
-        set => Volatile.Write(ref _isForgotten, value);
+        get => Volatile.Read(ref _isRemoved);
+        set => Volatile.Write(ref _isRemoved, value);
     }
 
-    /// <summary>Takes no part before; Stopwatch time. 0: it does.</summary>
+    /// <summary>Stopwatch time until which the VIP stays out of the election; 0 if it is not delayed.</summary>
     public long DelayedUntil { get; set; }
 
-    /// <summary>It has addresses of both families.</summary>
-    public bool IsMixed { get; private set; }
+    public bool IsDualStack { get; private set; }
 
     /// <summary>The addresses as an advert carries them.</summary>
     public byte[] AddressBytes { get; private set; } = [];
 
-    /// <summary>What its VRRP version 3 adverts promise.</summary>
-    public int IntervalCentiseconds => (int)(Parameters.Promised / VrrpTimers.MicrosecondsPerCentisecond);
+    /// <summary>The interval carried in VRRP version 3 adverts.</summary>
+    public int IntervalCentiseconds => (int)(Parameters.AdvertisedInterval / VrrpTimers.MicrosecondsPerCentisecond);
 
-    /// <summary>Source of the last good advert of another node, whatever came of it.</summary>
-    public WireAddress HeardFrom { get; set; }
+    /// <summary>Source of the last valid advert from another node, regardless of its effect.</summary>
+    public WireAddress LastAdvertSource { get; set; }
 
-    /// <summary>Somebody takes part who sends no beats; ticks of the last time. 0: nobody does.</summary>
-    public long StrangerAt { get; set; }
+    /// <summary>When a router without heartbeats last advertised, in ticks; 0 for never.</summary>
+    public long ExternalRouterSeenAt { get; set; }
 
-    /// <summary>The Master that this Backup hears and that sends no beats, and what it adverts; default: there is none.</summary>
-    public OtherAdvert Foreign { get; set; }
+    /// <summary>The advert of the current Master if that Master sends no heartbeats; otherwise default. Backup only.</summary>
+    public OtherAdvert ExternalMaster { get; set; }
 
-    /// <summary>The last advert for its addresses by another protocol; default: there was none.</summary>
-    public OtherAdvert Other { get; set; }
+    /// <summary>The last advert for these addresses in another protocol; default for none.</summary>
+    public OtherAdvert MismatchedAdvert { get; set; }
 
-    /// <summary>The operator is not told of such before; Stopwatch time.</summary>
-    public long NextOtherNotice { get; set; }
+    /// <summary>Stopwatch time before which no further protocol mismatch is reported.</summary>
+    public long NextMismatchWarningAt { get; set; }
 
-    /// <summary>The Master without beats at the last look; default: there was none.</summary>
-    public WireAddress Unknown { get; set; }
+    /// <summary>The Master without heartbeats seen in the last poll; default for none.</summary>
+    public WireAddress UnconfirmedExternalMaster { get; set; }
 
     /// <summary>With VRRP version 2: 0-8 bytes.</summary>
     public byte[] Password { get; private set; } = [];
 
     /// <summary>With CARP only.</summary>
-    public CarpVoice? Carp { get; private set; }
+    public CarpAdvertWriter? Carp { get; private set; }
 
-    /// <summary>The other nodes that adverts go to one by one, with unicast peers.</summary>
+    /// <summary>The unicast peers, without this node.</summary>
     public WireAddress[] Peers { get; private set; } = [];
 
-    /// <summary>Why the priority was set last; told with the next transition.</summary>
+    /// <summary>The reason for the last priority change, reported with the next transition.</summary>
     public string? Reason { get; set; }
 
-    /// <summary>Stopwatch time of the last good advert of another node; 0: none.</summary>
-    public long HeardAt { get; set; }
+    /// <summary>Stopwatch time of the last valid advert from another node; 0 for none.</summary>
+    public long LastAdvertAt { get; set; }
 
-    /// <summary>When this node's reign as Master was first answered by adverts of another one that have not ceased since; Stopwatch time.</summary>
+    /// <summary>Stopwatch time when the current unbroken series of competing adverts began, while this node is Master.</summary>
     public long ContestedSince { get; set; }
 
-    /// <summary>Who claimed which of its addresses last.</summary>
-    public AddressClaim Rival { get; set; }
+    /// <summary>The last claim by another host to one of the addresses.</summary>
+    public AddressClaim Conflict { get; set; }
 
     /// <summary>Stopwatch time when that claim was reported, because no advertisement explained it; 0: never.</summary>
     public long ClaimedAt { get; set; }
@@ -159,33 +158,33 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time of the last advertisement with its id that had another password or interval; 0: none.</summary>
     public long MismatchAt { get; set; }
 
-    /// <summary>Stopwatch time when this Master last asked whether another host has its addresses; 0: never.</summary>
+    /// <summary>Stopwatch time when this Master last probed for another host with its addresses; 0 for never.</summary>
     public long ProbedAt { get; set; }
 
     /// <summary>State of the <see cref="WireObserver"/>.</summary>
     public WireObserver.Contest Contest { get; set; }
 
-    /// <summary>No further claim is answered before; Stopwatch time.</summary>
+    /// <summary>Stopwatch time before which no further claim is countered.</summary>
     public long QuietUntil { get; set; }
 
-    /// <summary>For the notifying thread: finds out whom to ask.</summary>
-    public Action SeekNeighbours { get; set; } = () => { };
+    /// <summary>A job for the notifier thread that looks up the neighbours to probe.</summary>
+    public Action FindNeighbours { get; set; } = () => { };
 
-    /// <summary>What neighbours were asked since the last takeover; replaced, never changed.</summary>
-    public Question[] Questions { get; set; } = [];
+    /// <summary>The neighbour probes since the last takeover. The array is replaced, never modified.</summary>
+    public NeighbourProbe[] Probes { get; set; } = [];
 
-    /// <summary>The questions without an answer, a bit each.</summary>
+    /// <summary>A bit mask of the probes that have no reply.</summary>
     public ulong Unanswered { get; set; }
 
-    /// <summary>Asked to end; forgotten once it is in Initialize.</summary>
+    /// <summary>True after a close request. The VIP is removed once it reaches Initialize.</summary>
     public bool IsClosing { get; set; }
 
-    /// <summary>Takes new settings; the vrid and the interface stay.</summary>
-    public void Use(VipSettings vip)
+    /// <summary>Applies new settings. The VRID and the interface stay the same.</summary>
+    public void ApplySettings(VipSettings vip)
     {
         Vip = vip;
         Password = Encoding.ASCII.GetBytes(vip.Password?.Text ?? "");
-        Carp = vip.Protocol == RedundancyProtocol.Carp ? new CarpVoice(vip) : null;
+        Carp = vip.Protocol == RedundancyProtocol.Carp ? new CarpAdvertWriter(vip) : null;
         Parameters = new RedundancyParameters(
             Election.Of(vip.Protocol),
             default,
@@ -194,21 +193,22 @@ internal sealed class VipMachine
             vip.PreemptDelay.Ticks / TicksPerMicrosecond,
             GarpTimes.Of(vip.Garp))
         {
-            CalmInterval = vip.CalmInterval.Ticks / TicksPerMicrosecond,
-            HasSegment = vip.UnicastPeers.IsEmpty,
+            ThrottledInterval = vip.ThrottledInterval.Ticks / TicksPerMicrosecond,
+            CanProbeOwner = vip.UnicastPeers.IsEmpty,
         };
         AddressBytes = [.. vip.Addresses
             .Where(prefix => prefix.Address.AddressFamily == vip.Addresses[0].Address.AddressFamily)
             .SelectMany(prefix => prefix.Address.GetAddressBytes())];
-        IsMixed = vip.Addresses.Any(prefix => prefix.Address.AddressFamily != vip.Addresses[0].Address.AddressFamily);
-        FollowInterface();
+        IsDualStack = vip.Addresses.Any(prefix => prefix.Address.AddressFamily != vip.Addresses[0].Address.AddressFamily);
+        UpdateFromInterface();
     }
 
     /// <summary>
-    /// Whether an advert with these addresses is about this VIP. One in common is enough, so that the nodes can get a changed list one by one.
+    /// Whether an advert with these addresses refers to this VIP. One common address is enough, so that a changed list can be rolled out
+    /// node by node.
     /// </summary>
-    /// <param name="advertised">As an advert of the VIP's IP version carries them.</param>
-    public bool SharesOneOf(ReadOnlySpan<byte> advertised)
+    /// <param name="advertised">The addresses in wire format, in the VIP's IP version.</param>
+    public bool SharesAnyAddress(ReadOnlySpan<byte> advertised)
     {
         var size = Vip.IsV6 ? WireAddress.V6Size : WireAddress.V4Size;
         for (; !advertised.IsEmpty; advertised = advertised[size..])
@@ -220,10 +220,9 @@ internal sealed class VipMachine
         return false;
     }
 
-    /// <summary>The nodes watch over each other now, or no longer.</summary>
-    public void SetCalm(bool isCalm) => Parameters = Parameters with { IsCalm = isCalm };
+    public void SetThrottled(bool isThrottled) => Parameters = Parameters with { IsThrottled = isThrottled };
 
-    /// <summary>Whether an address is one of its own.</summary>
+    /// <summary>Whether the address belongs to this VIP.</summary>
     public bool Has(WireAddress address)
     {
         foreach (var own in Addresses)
@@ -235,8 +234,8 @@ internal sealed class VipMachine
         return false;
     }
 
-    /// <summary>Takes the present number and address of the interface.</summary>
-    public void FollowInterface()
+    /// <summary>Picks up the current index and address of the interface.</summary>
+    public void UpdateFromInterface()
     {
         var peers = Vip.UnicastPeers.Select(WireAddress.From).ToArray();
         Parameters = Parameters with { Source = Link.SourceOf(Vip.IsV6, peers) };

@@ -1,34 +1,36 @@
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>Puts one event through one VIP's machine, performs the effects and reports what has changed. Belongs to the redundancy thread.</summary>
-internal sealed class VipStepper(VipTable vips, AdvertSender adverts, AddressHolder addresses, Announcer announcer, IErrands errands, Notifier notifier)
+/// <summary>Runs an event through a VIP's state machine, performs the effects and reports changes. Redundancy thread only.</summary>
+internal sealed class VipStepper(VipTable vips, AdvertSender adverts, VipAddressManager addresses, Announcer announcer, IBackgroundWork background, Notifier notifier)
 {
-    private const int AdvertParts = 8;     // of an interval
+    private const int AdvertSlotsPerInterval = 8;
 
-    private long _takenUpAt;
+    private long _stepStartedAt;
 
-    /// <summary>When what the next steps follow from was there: a timer was due, a frame came, an order was read. Ticks.</summary>
+    /// <summary>
+    /// When the trigger of the next steps occurred, in ticks: a timer was due, a frame arrived or a command was dequeued.
+    /// </summary>
     public long CausedAt { get; set; }
 
     /// <summary>
-    /// When a timer that is started now fires. Adverts of many VIPs go out together, up to an eighth of their interval early: each one alone would wake this
-    /// thread, and two threads of every other node.
+    /// The due time of a timer started now. Adverts of different VIPs are batched and sent up to an eighth of their interval early. Sent
+    /// separately, each would wake this thread and two threads on every other node.
     /// </summary>
     /// <param name="now">Ticks.</param>
     internal static long DueOf(in RedundancyEffect effect, long now)
     {
         var delay = effect.Delay * Ticks.PerMicrosecond;
         var due = now + delay;
-        return effect.Timer == RedundancyTimer.Advert && delay > AdvertParts ? due - due % (delay / AdvertParts) : due;
+        return effect.Timer == RedundancyTimer.Advert && delay > AdvertSlotsPerInterval ? due - due % (delay / AdvertSlotsPerInterval) : due;
     }
 
     public void Step(VipMachine machine, in RedundancyEvent e)
     {
         EffectList effects = default;
         var before = machine.State;
-        _takenUpAt = Ticks.Now;
+        _stepStartedAt = Ticks.Now;
         machine.State = RedundancyMachine.Step(machine.Parameters, machine.State, e, ref effects);
-        if (notifier.IsTracing && machine.State.IsOtherDecision(before))
+        if (notifier.IsTracing && machine.State.DiffersIgnoringCounters(before))
             notifier.Post(Notification.Decision(machine, before, e));
         var done = Perform(machine, effects);
         if (machine.State.State != before.State)
@@ -38,7 +40,7 @@ internal sealed class VipStepper(VipTable vips, AdvertSender adverts, AddressHol
         if (!done)
             Step(machine, RedundancyEvent.Of(RedundancyEventKind.EffectFailed));
         else if (machine is { IsClosing: true, State.State: VipState.Initialize })
-            Forget(machine);
+            Remove(machine);
     }
 
     private void Report(VipMachine machine, VipState before)
@@ -46,26 +48,26 @@ internal sealed class VipStepper(VipTable vips, AdvertSender adverts, AddressHol
         machine.Since = Ticks.Now;
         if (before == VipState.Initialize)
         {
-            vips.Calls++;
-            announcer.AskOwner(machine);
+            vips.AdvertRequestId++;
+            announcer.ProbeOwner(machine);
         }
 
         notifier.Post(Notification.Transition(machine, before, machine.Since) with
         {
-            Decide = Math.Max(0, _takenUpAt - CausedAt),
-            Announce = machine.Since - _takenUpAt,
+            Decide = Math.Max(0, _stepStartedAt - CausedAt),
+            Announce = machine.Since - _stepStartedAt,
         });
         machine.Reason = null;
     }
 
-    private void Forget(VipMachine machine)
+    private void Remove(VipMachine machine)
     {
         vips.Remove(machine);
         if (machine.Vip.VirtualMac is not null)
-            errands.DropLink(machine);
+            background.DeleteLink(machine);
     }
 
-    /// <returns>False: one was refused, and the rest not performed.</returns>
+    /// <returns>False if an effect failed and the rest were skipped.</returns>
     private bool Perform(VipMachine machine, in EffectList effects)
     {
         for (var i = 0; i < effects.Count; i++)
@@ -77,7 +79,7 @@ internal sealed class VipStepper(VipTable vips, AdvertSender adverts, AddressHol
                     adverts.Send(machine, effect.Priority);
                     break;
                 case RedundancyEffectKind.AskMaster:
-                    adverts.Ask(machine, effect.Priority);
+                    adverts.SendToMaster(machine, effect.Priority);
                     break;
                 case RedundancyEffectKind.AddAddresses:
                     if (!addresses.TryAdd(machine))
@@ -90,10 +92,10 @@ internal sealed class VipStepper(VipTable vips, AdvertSender adverts, AddressHol
                     announcer.Announce(machine);
                     break;
                 case RedundancyEffectKind.AskNeighbours:
-                    announcer.AskNeighbours(machine);
+                    announcer.ProbeNeighbours(machine);
                     break;
                 case RedundancyEffectKind.JudgeNeighbours:
-                    announcer.JudgeNeighbours(machine);
+                    announcer.ReportSilentGateways(machine);
                     break;
                 case RedundancyEffectKind.StartTimer:
                     vips.Timers.Start(machine.Slot, effect.Timer, DueOf(effect, Ticks.Now));

@@ -4,12 +4,12 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>The machines of the open VIPs, and what the links must know of them. Belongs to the redundancy thread.</summary>
+/// <summary>The state machines of the open VIPs, and the data that the links need about them. Redundancy thread only.</summary>
 internal sealed class VipTable
 {
     private readonly Dictionary<string, VipMachine> _byName = [];
     private readonly List<VipMachine?> _bySlot = [];
-    private int _addresses;     // of all of them
+    private int _addressCount;     // across all VIPs
 
     public TimerTable Timers { get; } = new();
 
@@ -17,23 +17,27 @@ internal sealed class VipTable
 
     public int Count => _byName.Count;
 
-    /// <summary>Counts how often a machine has begun to listen: its beats ask the others to say who is Master.</summary>
-    public byte Calls { get; set; }
+    /// <summary>
+    /// Incremented whenever a state machine joins the election. Heartbeats carry it, and a change makes other Masters advertise.
+    /// </summary>
+    public byte AdvertRequestId { get; set; }
 
-    /// <summary>By number in the timer table; those of closed VIPs are null. Safe to walk by index while machines come and go.</summary>
+    /// <summary>Indexed by timer table slot; null for closed VIPs. Safe to iterate by index while machines are added and removed.</summary>
     public IReadOnlyList<VipMachine?> BySlot => _bySlot;
 
-    /// <summary>The present ones, for commands: allocates.</summary>
+    /// <summary>A copy of the current machines, for commands. Allocates.</summary>
     public VipMachine[] All => [.. _byName.Values];
 
-    /// <summary>Those that are to be on one node, by group; who is held back for a group that it has left is one of its own.</summary>
-    public VipMachine[][] Together { get; private set; } = [];
+    /// <summary>
+    /// The VIPs that must be on one node, by group. A VIP that is still held back by a group that it has left forms its own group.
+    /// </summary>
+    public VipMachine[][] SyncGroups { get; private set; } = [];
 
-    /// <summary>Room for the addresses of all VIPs, so that their renewal allocates nothing.</summary>
-    public InterfaceAddress[] Room { get; private set; } = [];
+    /// <summary>Holds the addresses of all VIPs, so that renewal does not allocate.</summary>
+    public InterfaceAddress[] RenewalBuffer { get; private set; } = [];
 
     /// <summary>Shortest advertisement interval, ticks; <see cref="TimerTable.Never"/>: no VIP is open.</summary>
-    public long ShortestInterval { get; private set; } = TimerTable.Never;
+    public long MinInterval { get; private set; } = TimerTable.Never;
 
     public VipMachine? Find(string name) => _byName.GetValueOrDefault(name);
 
@@ -63,16 +67,16 @@ internal sealed class VipTable
         machine.Link.Find(machine.Vip.Id, machine.Vip.IsV6) = null;
         _bySlot[machine.Slot] = null;
         Timers.StopAll(machine.Slot);
-        machine.IsForgotten = true;
+        machine.IsRemoved = true;
         Refresh();
     }
 
-    /// <summary>Settings of VIPs have changed. Makes the capturing threads look for the addresses of those that are open now.</summary>
+    /// <summary>Recomputes derived data after VIP settings change, including the addresses that the capture threads watch.</summary>
     public void Refresh()
     {
-        (_addresses, ShortestInterval) = (0, TimerTable.Never);
+        (_addressCount, MinInterval) = (0, TimerTable.Never);
         foreach (var machine in _byName.Values)
-            Measure(machine);
+            AddToTotals(machine);
         Regroup();
         foreach (var link in Links)
         {
@@ -84,24 +88,26 @@ internal sealed class VipTable
 
     private static IEnumerable<WireAddress> AddressesOf(VipMachine machine) => machine.Addresses.Select(address => address.Address);
 
-    /// <summary>As <see cref="Refresh"/> after one more, without a look at the others: hundreds open at once, and no beat is sent meanwhile.</summary>
+    /// <summary>
+    /// An incremental <see cref="Refresh"/> for one added VIP. Hundreds may open together, and no heartbeat is sent meanwhile.
+    /// </summary>
     private void Include(VipMachine machine)
     {
-        Measure(machine);
+        AddToTotals(machine);
         var link = machine.Link;
         link.Watched = [.. link.Watched.AsSpan(), .. AddressesOf(machine).ToArray()];
         if (machine.Vip.VirtualMac is not null)
             link.VirtualMacs = [.. link.VirtualMacs, machine.Mac];
     }
 
-    private void Measure(VipMachine machine)
+    private void AddToTotals(VipMachine machine)
     {
-        _addresses += machine.Addresses.Length;
-        if (Room.Length < _addresses)
-            Room = new InterfaceAddress[2 * _addresses];
-        ShortestInterval = Math.Min(ShortestInterval, machine.Parameters.Interval * Ticks.PerMicrosecond);
+        _addressCount += machine.Addresses.Length;
+        if (RenewalBuffer.Length < _addressCount)
+            RenewalBuffer = new InterfaceAddress[2 * _addressCount];
+        MinInterval = Math.Min(MinInterval, machine.Parameters.Interval * Ticks.PerMicrosecond);
     }
 
-    private void Regroup() => Together = [.. _byName.Values.Where(machine => !machine.IsClosing && (machine.Vip.Together is not null || machine.IsHeldBack))
+    private void Regroup() => SyncGroups = [.. _byName.Values.Where(machine => !machine.IsClosing && (machine.Vip.Together is not null || machine.IsHeldBack))
         .GroupBy(machine => (machine.Vip.Together, machine.Vip.Together is null ? machine.Vip.Name : "")).Select(group => group.ToArray())];
 }

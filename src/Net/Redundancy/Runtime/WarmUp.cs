@@ -6,8 +6,8 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// Runs a whole life of a machine through a loop with nothing behind it, so that the path from frame to effect is compiled before
-/// the first failover needs it.
+/// Runs a state machine through its whole lifecycle against stubs, so that the path from frame to effect is JIT-compiled before the first
+/// failover.
 /// </summary>
 internal static class WarmUp
 {
@@ -18,7 +18,7 @@ internal static class WarmUp
 
     private static readonly WireAddress OwnV6 = WireAddress.From(IPAddress.Parse("fe80::1"));
 
-    /// <summary>Signs and checks once as CARP does, so that the library behind it is loaded too. Any thread.</summary>
+    /// <summary>Signs and verifies one CARP advert, to load the crypto library. Thread-safe.</summary>
     public static void Carp()
     {
         Span<byte> frame = stackalloc byte[CarpAdvert.FrameSize];
@@ -29,58 +29,58 @@ internal static class WarmUp
         _ = key.Accepts(advert);
     }
 
-    /// <summary>Takes a few milliseconds once it is compiled. Any thread.</summary>
-    /// <param name="notifier">Without subscribers yet.</param>
+    /// <summary>Takes a few milliseconds once compiled. Thread-safe.</summary>
+    /// <param name="notifier">Must not have subscribers yet.</param>
     public static void Run(Notifier notifier)
     {
         var info = new InterfaceInfo("warm-up", -1, HasCarrier: true, default, []);
-        var errands = new NoErrands();
-        using var loop = errands.Loop = new RedundancyLoop(new NoTable(), notifier, new DropLog(1), errands);
-        using var port = new NoPort();
+        var background = new NullBackgroundWork();
+        using var loop = background.Loop = new RedundancyLoop(new NullAddressTable(), notifier, new DropLog(1), background);
+        using var port = new NullLinkPort();
         var link = new EngineLink(info, Own, port);
         loop.Add(link);
-        Live(loop, link, Vip(IPAddress.Loopback), Peer);
-        Live(loop, link, Vip(IPAddress.Loopback) with { VirtualMac = new VirtualMacSettings("warm-up", FromOwnMac: false) }, Peer);
-        link.TakeAddresses(info with { LinkLocal = OwnV6 });
-        Live(loop, link, Vip(IPAddress.IPv6Loopback), WireAddress.From(IPAddress.IPv6Loopback));
+        RunLifecycle(loop, link, Vip(IPAddress.Loopback), Peer);
+        RunLifecycle(loop, link, Vip(IPAddress.Loopback) with { VirtualMac = new VirtualMacSettings("warm-up", FromOwnMac: false) }, Peer);
+        link.UpdateAddresses(info with { LinkLocal = OwnV6 });
+        RunLifecycle(loop, link, Vip(IPAddress.IPv6Loopback), WireAddress.From(IPAddress.IPv6Loopback));
 
-        // Interface 0 is none, so this asks the kernel for nothing.
+        // Interface 0 does not exist, so this changes nothing in the kernel.
         using var table = new NetlinkAddressTable();
         table.Remove([new InterfaceAddress(0, Own, 32)]);
     }
 
-    private static void Live(RedundancyLoop loop, EngineLink link, VipSettings vip, WireAddress peer)
+    private static void RunLifecycle(RedundancyLoop loop, EngineLink link, VipSettings vip, WireAddress peer)
     {
         loop.Vips.Open(vip, 254, link);
-        Hear(200);
-        Hear(0);
+        ReceiveAdvert(200);
+        ReceiveAdvert(0);
         PassUntilMaster();
-        Hear(200);
-        Hear(255);
-        Hear(100);
+        ReceiveAdvert(200);
+        ReceiveAdvert(255);
+        ReceiveAdvert(100);
         PassUntilMaster();
         loop.Vips.SetPriority(vip.Name, 10, "");
         loop.Vips.Close(vip.Name, "");
-        Hear(200);
+        ReceiveAdvert(200);
 
-        void Hear(byte priority)
+        void ReceiveAdvert(byte priority)
         {
             Span<byte> frame = stackalloc byte[VrrpAdvert.FrameSize(peer, 1)];
             var address = vip.Addresses[0].Address.GetAddressBytes();
             VrrpAdvert.Write(frame, AdvertPath.ToGroup(default, peer), Vrid, priority, 1, address, VrrpChecksum.PseudoHeader);
-            link.Take(frame);
-            loop.Pass();
+            link.Accept(frame);
+            loop.ProcessPending();
         }
 
         // Skew_Time of priority 254 is below 0.1 ms.
         void PassUntilMaster()
         {
             while (link.Find(Vrid, vip.IsV6)!.State.State != VipState.Master)
-                loop.Pass();
+                loop.ProcessPending();
         }
     }
 
-    // The adverts that it hears say 10 ms; with an own interval as short the compiler's time would be told as a stall.
+    // The simulated adverts use 10 ms. With an equally short local interval, JIT time would be logged as a stall.
     private static VipSettings Vip(IPAddress address) => new(
         "warm-up",
         Vrid,
@@ -96,19 +96,19 @@ internal static class WarmUp
         [],
         new GarpSettings(1, TimeSpan.Zero, TimeSpan.Zero));
 
-    private sealed class NoErrands : IErrands
+    private sealed class NullBackgroundWork : IBackgroundWork
     {
         public RedundancyLoop? Loop { get; set; }
 
-        public void Repair(EngineLink link)
+        public void ReopenPort(EngineLink link)
         {
         }
 
-        public void SeekLinkLocal(EngineLink link)
+        public void FindLinkLocal(EngineLink link)
         {
         }
 
-        public void AskAnew(EngineLink link)
+        public void ResetFailedNeighbours(EngineLink link)
         {
         }
 
@@ -116,32 +116,32 @@ internal static class WarmUp
         {
         }
 
-        public void TellOfRemoval(VipMachine machine, WireAddress address)
+        public void ReportAddressRemoved(VipMachine machine, WireAddress address)
         {
         }
 
-        public void SeekNeighbours(VipMachine machine)
+        public void FindNeighbours(VipMachine machine)
         {
         }
 
-        public void MakeLink(VipMachine machine) => Loop!.VipLinks.Take(machine, AnyLink);
+        public void CreateLink(VipMachine machine) => Loop!.VipLinks.OnLinkCreated(machine, AnyLink);
 
-        public void DropLink(VipMachine machine)
+        public void DeleteLink(VipMachine machine)
         {
         }
 
-        public void LowerLink(VipMachine machine)
+        public void SetLinkDown(VipMachine machine)
         {
         }
     }
 
-    private sealed class NoTable : IAddressTable
+    private sealed class NullAddressTable : IAddressTable
     {
         public int Add(ReadOnlySpan<InterfaceAddress> addresses) => 0;
 
-        public int Settle(ReadOnlySpan<InterfaceAddress> addresses) => 0;
+        public int SkipDuplicateDetection(ReadOnlySpan<InterfaceAddress> addresses) => 0;
 
-        public int Raise(int interfaceIndex) => 0;
+        public int SetLinkUp(int interfaceIndex) => 0;
 
         public int Renew(ReadOnlySpan<InterfaceAddress> addresses) => 0;
 

@@ -5,8 +5,8 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// Samples owners, rivals and heartbeats ten times a second, and passes changes to a <see cref="WireMonitor"/>. Runs on the redundancy thread and does
-/// not allocate there: it fills one buffer while the notifier thread converts the other.
+/// Samples owners, address conflicts and heartbeats ten times a second, and passes changes to a <see cref="WireMonitor"/>. Runs on the
+/// redundancy thread and does not allocate there: it fills one buffer while the notifier thread converts the other.
 /// </summary>
 internal sealed class WireObserver
 {
@@ -14,12 +14,12 @@ internal sealed class WireObserver
     private const long SilentAfter = 400_000;
 
     // A planned move or a probe causes one advertisement. A second Master causes a series.
-    private const int MinRivalSamples = 4;
+    private const int MinConflictSamples = 4;
 
     private static readonly long SampleInterval = Ticks.PerSecond / 10;
 
     // Longer than two advertisement intervals of VRRP version 2 and CARP.
-    private static readonly long RivalTimeout = Ticks.PerSecond * 5 / 2;
+    private static readonly long ConflictTimeout = Ticks.PerSecond * 5 / 2;
 
     private readonly VipTable _vips;
     private readonly Notifier _notifier;
@@ -89,12 +89,12 @@ internal sealed class WireObserver
         foreach (var link in _vips.Links)
         {
             var own = link.SourceOf(v6: link.SourceOf(v6: false).IsNone);
-            if (link.Beats is not null && link.IsUp && !own.IsNone)
+            if (link.Heartbeats is not null && link.IsUp && !own.IsNone)
                 _sample.Add(new Fact(FactKind.OwnAddress, "", own));
 
             foreach (var peer in link.Peers)
             {
-                var reception = nowMicroseconds - peer.State.HeardAt > SilentAfter ? HeartbeatReception.Silent
+                var reception = nowMicroseconds - peer.State.LastHeartbeatAt > SilentAfter ? HeartbeatReception.Silent
                     : peer.IsLossy(nowMicroseconds) ? HeartbeatReception.Lossy
                     : HeartbeatReception.Good;
                 _sample.Add(new Fact(FactKind.Peer, "", default, Addresses: peer.Addresses, Reception: reception));
@@ -112,22 +112,22 @@ internal sealed class WireObserver
             if (machine.State.State == VipState.Backup && !machine.State.Master.IsNone)
                 _sample.Add(new Fact(FactKind.Owner, machine.Vip.Name, machine.State.Master));
             else if (machine.State.State == VipState.Master)
-                SampleRival(machine, now);
+                SampleConflict(machine, now);
         }
     }
 
-    private void SampleRival(VipMachine machine, long now)
+    private void SampleConflict(VipMachine machine, long now)
     {
         var contest = machine.Contest;
-        if (contest.HeardAt < machine.Since || now - contest.HeardAt > RivalTimeout)
+        if (contest.LastAdvertAt < machine.Since || now - contest.LastAdvertAt > ConflictTimeout)
             contest = default;
-        if (machine.HeardAt > machine.Since && machine.HeardAt > machine.Contest.HeardAt && !machine.HeardFrom.IsNone)
-            machine.Contest = contest = new Contest(machine.HeardFrom, machine.HeardAt, Math.Min(contest.Samples + 1, MinRivalSamples));
+        if (machine.LastAdvertAt > machine.Since && machine.LastAdvertAt > machine.Contest.LastAdvertAt && !machine.LastAdvertSource.IsNone)
+            machine.Contest = contest = new Contest(machine.LastAdvertSource, machine.LastAdvertAt, Math.Min(contest.Samples + 1, MinConflictSamples));
 
-        if (contest.Samples == MinRivalSamples)
+        if (contest.Samples == MinConflictSamples)
             _sample.Add(new Fact(FactKind.Rival, machine.Vip.Name, contest.Source));
-        else if (machine.ClaimedAt > machine.Since && now - machine.ClaimedAt < RivalWatch.ClaimTimeout)
-            _sample.Add(new Fact(FactKind.Rival, machine.Vip.Name, PeerAt(machine.Link, machine.Rival.Mac), machine.Rival.Mac));
+        else if (machine.ClaimedAt > machine.Since && now - machine.ClaimedAt < AddressConflictDetector.ClaimTimeout)
+            _sample.Add(new Fact(FactKind.Rival, machine.Vip.Name, PeerAt(machine.Link, machine.Conflict.Mac), machine.Conflict.Mac));
     }
 
     private static WireAddress PeerAt(EngineLink link, MacAddress mac)
@@ -153,9 +153,9 @@ internal sealed class WireObserver
     }
 
     /// <summary>Advertisements of another router that a Master has received.</summary>
-    /// <param name="HeardAt">Ticks of the last one.</param>
+    /// <param name="LastAdvertAt">Ticks of the last one.</param>
     /// <param name="Samples">How many samples have found a new one.</param>
-    public readonly record struct Contest(WireAddress Source, long HeardAt, int Samples);
+    public readonly record struct Contest(WireAddress Source, long LastAdvertAt, int Samples);
 
     // A peer's array of addresses is replaced, never modified, so the notifier thread may read it.
     private readonly record struct Fact(

@@ -2,14 +2,14 @@ using System.Buffers;
 
 namespace HaActors.Net.Wire.Hpack;
 
-/// <summary>Reads the numbers and texts of a header block (RFC 7541 section 5).</summary>
-/// <param name="longestName">Of those that <see cref="Keep"/> may get, bytes.</param>
-internal ref struct BlockReader(ReadOnlySpan<byte> block, int longestName)
+/// <summary>Reads the integers and string literals of a header block (RFC 7541 section 5).</summary>
+/// <param name="maxNameLength">The maximum length in bytes of a name passed to <see cref="CopyName"/>.</param>
+internal ref struct BlockReader(ReadOnlySpan<byte> block, int maxNameLength)
 {
-    /// <summary>Bytes of a number behind its first one: 28 bits, more than anything in a block can have.</summary>
-    private const int LongestNumber = 4;
+    /// <summary>Bytes of an integer after the first. They hold 28 bits, more than any value in a block needs.</summary>
+    private const int MaxContinuationBytes = 4;
 
-    private readonly int _mostText = HuffmanCode.MostDecoded(block.Length) + longestName;
+    private readonly int _bufferSize = HuffmanCode.MaxDecodedLength(block.Length) + maxNameLength;
     private ReadOnlySpan<byte> _rest = block;
     private byte[]? _text;
     private int _textEnd;
@@ -18,21 +18,21 @@ internal ref struct BlockReader(ReadOnlySpan<byte> block, int longestName)
 
     public readonly byte Next => _rest[0];
 
-    /// <summary>The texts of the field before are no longer needed.</summary>
-    public void Forget() => _textEnd = 0;
+    /// <summary>Discards the strings of the previous field.</summary>
+    public void ResetBuffer() => _textEnd = 0;
 
-    /// <param name="bits">How many of the first byte belong to the number.</param>
-    public bool TryNumber(int bits, out int number)
+    /// <param name="bits">The prefix length in bits.</param>
+    public bool TryReadInteger(int bits, out int number)
     {
         number = 0;
         if (_rest.IsEmpty)
             return false;
-        var most = (1 << bits) - 1;
-        number = _rest[0] & most;
+        var max = (1 << bits) - 1;
+        number = _rest[0] & max;
         _rest = _rest[1..];
-        if (number < most)
+        if (number < max)
             return true;
-        for (var i = 0; i < LongestNumber && i < _rest.Length; i++)
+        for (var i = 0; i < MaxContinuationBytes && i < _rest.Length; i++)
         {
             number += (_rest[i] & 0x7f) << (7 * i);
             if (_rest[i] >= 0x80)
@@ -44,33 +44,33 @@ internal ref struct BlockReader(ReadOnlySpan<byte> block, int longestName)
         return false;
     }
 
-    /// <param name="text">Holds until <see cref="Forget"/>.</param>
-    public bool TryText(out ReadOnlySpan<byte> text)
+    /// <param name="text">Valid until <see cref="ResetBuffer"/>.</param>
+    public bool TryReadString(out ReadOnlySpan<byte> text)
     {
         text = default;
-        var isCoded = !_rest.IsEmpty && _rest[0] >= 0x80;
-        if (!TryNumber(7, out var length) || length > _rest.Length)
+        var isHuffman = !_rest.IsEmpty && _rest[0] >= 0x80;
+        if (!TryReadInteger(7, out var length) || length > _rest.Length)
             return false;
         text = _rest[..length];
         _rest = _rest[length..];
-        if (!isCoded)
+        if (!isHuffman)
             return true;
-        var room = Room();
-        length = HuffmanCode.Read(text, room);
+        var free = FreeSpace();
+        length = HuffmanCode.Read(text, free);
         if (length < 0)
             return false;
-        text = room[..length];
+        text = free[..length];
         _textEnd += length;
         return true;
     }
 
-    /// <summary>Copies a name that would not outlive what comes next.</summary>
-    public ReadOnlySpan<byte> Keep(ReadOnlySpan<byte> name)
+    /// <summary>Copies a name that the next table update could invalidate.</summary>
+    public ReadOnlySpan<byte> CopyName(ReadOnlySpan<byte> name)
     {
-        var room = Room();
-        name.CopyTo(room);
+        var free = FreeSpace();
+        name.CopyTo(free);
         _textEnd += name.Length;
-        return room[..name.Length];
+        return free[..name.Length];
     }
 
     public readonly void Dispose()
@@ -79,5 +79,5 @@ internal ref struct BlockReader(ReadOnlySpan<byte> block, int longestName)
             ArrayPool<byte>.Shared.Return(_text);
     }
 
-    private Span<byte> Room() => (_text ??= ArrayPool<byte>.Shared.Rent(_mostText)).AsSpan(_textEnd);
+    private Span<byte> FreeSpace() => (_text ??= ArrayPool<byte>.Shared.Rent(_bufferSize)).AsSpan(_textEnd);
 }

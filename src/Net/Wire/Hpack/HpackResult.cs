@@ -3,12 +3,14 @@ namespace HaActors.Net.Wire.Hpack;
 /// <summary>How the decoding of a header block ended.</summary>
 public enum HpackResult
 {
-    /// <summary>The sink has all fields.</summary>
+    /// <summary>The sink received all fields.</summary>
     Done,
 
-    /// <summary>The sink wanted no more. The table is right for the next block.</summary>
+    /// <summary>The sink rejected further fields. The table is still valid for the next block.</summary>
     Stopped,
 
-    /// <summary>The block breaks the rules, and the table is lost with it: the connection ends with COMPRESSION_ERROR (RFC 9113 section 4.3).</summary>
+    /// <summary>
+    /// The block is invalid and the table is unusable. The connection must end with COMPRESSION_ERROR (RFC 9113 section 4.3).
+    /// </summary>
     Malformed,
 }

@@ -3,16 +3,16 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Wire.Hpack;
 
 /// <summary>
-/// The code of RFC 7541 appendix B. It is canonical: codes count up by length, then by symbol, so their lengths say all. Most text
-/// has codes of 5 to 8 bits, which one look into a table decodes.
+/// The Huffman code of RFC 7541 appendix B. It is canonical (ordered by length, then by symbol), so the code lengths define it completely.
+/// Most text has codes of 5 to 8 bits, which one table lookup decodes.
 /// </summary>
 internal static class HuffmanCode
 {
     private const int EndOfString = 256;
-    private const int Longest = 30;
+    private const int MaxCodeLength = 30;
     private const int LookupBits = 10;
 
-    /// <summary>Bits of each symbol's code; the last one is the end of the string, which is never sent.</summary>
+    /// <summary>The code length of each symbol in bits. The last symbol is EOS, which is never sent.</summary>
     private static readonly byte[] Lengths =
     [
         13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 28,
@@ -31,35 +31,38 @@ internal static class HuffmanCode
 
     private static readonly uint[] Codes = new uint[Lengths.Length];
 
-    /// <summary>By length: the first 32 bits that are beyond its codes; and what to add to one of its codes to get its place in the order.</summary>
-    private static readonly ulong[] Ends = new ulong[Longest + 1];
-    private static readonly int[] Places = new int[Longest + 1];
+    /// <summary>
+    /// Indexed by code length: the first 32-bit value beyond the codes of that length. The next array has the offset from such a code to
+    /// its index in symbol order.
+    /// </summary>
+    private static readonly ulong[] Ends = new ulong[MaxCodeLength + 1];
+    private static readonly int[] Offsets = new int[MaxCodeLength + 1];
 
-    /// <summary>By the next bits: symbol and length of a code that is no longer than them; 0: it is longer.</summary>
+    /// <summary>Indexed by the next input bits: the symbol and its code length, or 0 if the code is longer than the index.</summary>
     private static readonly ushort[] Lookup = new ushort[1 << LookupBits];
 
     static HuffmanCode()
     {
-        var (code, place) = (0u, 0);
-        for (var length = 1; length <= Longest; length++)
+        var (code, index) = (0u, 0);
+        for (var length = 1; length <= MaxCodeLength; length++)
         {
             code <<= 1;
-            Places[length] = place - (int)code;
-            for (; place < Symbols.Length && Lengths[Symbols[place]] == length; place++, code++)
+            Offsets[length] = index - (int)code;
+            for (; index < Symbols.Length && Lengths[Symbols[index]] == length; index++, code++)
             {
-                Codes[Symbols[place]] = code;
+                Codes[Symbols[index]] = code;
                 if (length <= LookupBits)
-                    Lookup.AsSpan((int)code << (LookupBits - length), 1 << (LookupBits - length)).Fill((ushort)(Symbols[place] << 8 | length));
+                    Lookup.AsSpan((int)code << (LookupBits - length), 1 << (LookupBits - length)).Fill((ushort)(Symbols[index] << 8 | length));
             }
 
             Ends[length] = (ulong)code << (32 - length);
         }
     }
 
-    /// <summary>Most bytes that so many coded ones stand for, as the shortest code has 5 bits.</summary>
-    public static int MostDecoded(int coded) => (int)(coded * 8L / 5);
+    /// <summary>The maximum decoded length in bytes, given that the shortest code has 5 bits.</summary>
+    public static int MaxDecodedLength(int coded) => (int)(coded * 8L / 5);
 
-    /// <summary>Bytes that a text takes in this code.</summary>
+    /// <summary>The encoded length of a string in bytes.</summary>
     public static int Measure(ReadOnlySpan<byte> text)
     {
         var bits = 0L;
@@ -68,7 +71,7 @@ internal static class HuffmanCode
         return (int)((bits + 7) / 8);
     }
 
-    /// <summary>Writes a text; the target has the length that <see cref="Measure"/> told.</summary>
+    /// <summary>Encodes a string. The target must have the length returned by <see cref="Measure"/>.</summary>
     public static void Write(ReadOnlySpan<byte> text, Span<byte> target)
     {
         var (bits, count, written) = (0ul, 0, 0);
@@ -83,16 +86,18 @@ internal static class HuffmanCode
             written += 4;
         }
 
-        // What is left of the last byte is filled with the beginning of the end of the string, which is all ones.
+        // Pad the last byte with the prefix of EOS, which is all ones.
         for (; count > 0; count -= 8)
             target[written++] = (byte)(count >= 8 ? bits >> (count - 8) : bits << (8 - count) | 0xffu >> count);
     }
 
-    /// <summary>Reads a text into a target that has room for <see cref="MostDecoded"/>.</summary>
-    /// <returns>Length of the text; -1: it holds the end of the string, or ends in more than 7 bits or others than ones (section 5.2).</returns>
+    /// <summary>Decodes a string into a target of at least <see cref="MaxDecodedLength"/> bytes.</summary>
+    /// <returns>
+    /// The decoded length, or -1 if the input contains EOS, or its padding is longer than 7 bits or not all ones (section 5.2).
+    /// </returns>
     public static int Read(ReadOnlySpan<byte> coded, Span<byte> target)
     {
-        // The next bits are on the left, and zeros follow them.
+        // Pending bits are left-aligned and followed by zeros.
         var (bits, count, written) = (0ul, 0, 0);
         while (true)
         {
@@ -126,6 +131,6 @@ internal static class HuffmanCode
         length = LookupBits + 1;
         while (bits >= Ends[length])
             length++;
-        return Symbols[(int)(bits >> (32 - length)) + Places[length]];
+        return Symbols[(int)(bits >> (32 - length)) + Offsets[length]];
     }
 }

@@ -1,9 +1,9 @@
 namespace HaActors.Net.Wire.Hpack;
 
-/// <summary>Who gets the fields of a header block, in their order.</summary>
+/// <summary>Receives the fields of a header block, in order.</summary>
 public interface IFieldSink
 {
-    /// <summary>Takes one field. Both are views that hold during this call only.</summary>
-    /// <returns>False: the list is too long. The rest of the block is read for the table's sake, and nobody gets it.</returns>
-    bool Take(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
+    /// <summary>Receives one field. Both spans are valid only during the call.</summary>
+    /// <returns>False if the header list is too long. The rest of the block is then decoded only to keep the table in sync.</returns>
+    bool TryAddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
 }

@@ -3,17 +3,17 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Wire.Http2;
 
 /// <summary>The nine bytes before the payload of every HTTP/2 frame, RFC 9113 section 4.1.</summary>
-/// <param name="Length">Of the payload in bytes, below 2^24.</param>
-/// <param name="Stream">0: the frame is about the connection.</param>
+/// <param name="Length">The payload length in bytes, below 2^24.</param>
+/// <param name="Stream">0 if the frame applies to the connection.</param>
 public readonly record struct FrameHeader(int Length, FrameType Type, FrameFlags Flags, int Stream)
 {
     /// <summary>In bytes.</summary>
     public const int Size = 9;
 
-    /// <summary>Longest payload that everybody takes (SETTINGS_MAX_FRAME_SIZE).</summary>
-    public const int LeastMaxLength = 16 * 1024;
+    /// <summary>The largest payload that every peer must accept (SETTINGS_MAX_FRAME_SIZE).</summary>
+    public const int DefaultMaxFrameSize = 16 * 1024;
 
-    /// <summary>What a client says before its first frame, RFC 9113 section 3.4.</summary>
+    /// <summary>The client connection preface, RFC 9113 section 3.4.</summary>
     public static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
 
     /// <param name="bytes">At least <see cref="Size"/>.</param>
@@ -32,12 +32,12 @@ public readonly record struct FrameHeader(int Length, FrameType Type, FrameFlags
 
     public bool Has(FrameFlags flag) => (Flags & flag) != 0;
 
-    /// <summary>What is wrong with the frame whatever it says and whoever gets it: an error of the whole connection.</summary>
-    public Http2Error Judge()
+    /// <summary>Checks the rules that depend on neither the payload nor the receiver. A violation is a connection error.</summary>
+    public Http2Error Validate()
     {
-        if (Length > LeastMaxLength)
+        if (Length > DefaultMaxFrameSize)
             return Http2Error.FrameSize;
-        var isSized = Type switch
+        var hasValidLength = Type switch
         {
             FrameType.ResetStream or FrameType.WindowUpdate => Length == 4,
             FrameType.Settings => Has(FrameFlags.Ack) ? Length == 0 : Length % 6 == 0,
@@ -45,7 +45,7 @@ public readonly record struct FrameHeader(int Length, FrameType Type, FrameFlags
             FrameType.GoAway => Length >= 8,
             _ => true,
         };
-        if (!isSized)
+        if (!hasValidLength)
             return Http2Error.FrameSize;
         return Type switch
         {

@@ -1,6 +1,6 @@
 namespace HaActors.Net.Wire.Http2;
 
-/// <summary>What a frame is, RFC 9113 section 6. Types that are not here have to be ignored.</summary>
+/// <summary>HTTP/2 frame types, RFC 9113 section 6. Unknown types must be ignored.</summary>
 public enum FrameType : byte
 {
     Data = 0,
@@ -15,24 +15,24 @@ public enum FrameType : byte
     Continuation = 9,
 }
 
-/// <summary>Flags of frames; the same bit means something else in another type.</summary>
+/// <summary>HTTP/2 frame flags. The meaning of a bit depends on the frame type.</summary>
 [Flags]
 public enum FrameFlags : byte
 {
     None = 0,
 
-    /// <summary>DATA and HEADERS: nothing of this side follows in the stream.</summary>
+    /// <summary>DATA and HEADERS: the sender's last frame on the stream.</summary>
     EndStream = 0x1,
 
-    /// <summary>SETTINGS and PING: an answer to one.</summary>
+    /// <summary>SETTINGS and PING: an acknowledgement.</summary>
     Ack = 0x1,
 
-    /// <summary>HEADERS and CONTINUATION: the list of fields is complete.</summary>
+    /// <summary>HEADERS and CONTINUATION: the header block is complete.</summary>
     EndHeaders = 0x4,
 
     Padded = 0x8,
 
-    /// <summary>HEADERS: begins with five bytes about priority.</summary>
+    /// <summary>HEADERS: the payload starts with five bytes of priority data.</summary>
     Priority = 0x20,
 }
 

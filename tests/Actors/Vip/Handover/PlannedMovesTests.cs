@@ -7,23 +7,23 @@ namespace HaActors.Actors.Tests.Vip.Handover;
 public sealed class PlannedMovesTests
 {
     [Fact]
-    public void Taker_s_word_counts_until_its_second_report()
+    public void Takeover_notice_is_valid_until_the_second_report_of_the_new_owner()
     {
-        // The first may have been under way when it took the VIP.
-        var moves = new PlannedMoves { Picture = Pictures.Of(3) };
-        moves.SetTaker("v1", "h2", null);
+        // The first report may have been in flight when the node took the VIP.
+        var moves = new PlannedMoves { Snapshot = Snapshots.Of(3) };
+        moves.SetAnnouncedOwner("v1", "h2", null);
         moves.CountReports();
         Report("h3");
         Report("h2");
-        Assert.Equal("h2", moves.TakerOf("v1")?.Node);
+        Assert.Equal("h2", moves.AnnouncedOwnerOf("v1")?.Node);
         Report("h3");
-        Assert.Equal("h2", moves.TakerOf("v1")?.Node);
+        Assert.Equal("h2", moves.AnnouncedOwnerOf("v1")?.Node);
         Report("h2");
-        Assert.Null(moves.TakerOf("v1"));
+        Assert.Null(moves.AnnouncedOwnerOf("v1"));
 
         void Report(string node)
         {
-            moves.Picture = moves.Picture!.Reporting(node, report => report);
+            moves.Snapshot = moves.Snapshot!.Reporting(node, report => report);
             moves.CountReports();
         }
     }
@@ -32,12 +32,12 @@ public sealed class PlannedMovesTests
     public void End_of_keeping_is_repeated_when_a_node_joins_or_rejoins()
     {
         var (moves, route) = EndedKeeping();
-        var before = moves.Picture!.View.Nodes.Values;
+        var before = moves.Snapshot!.View.Nodes.Values;
         Assert.Empty(moves.EndsToRepeat(before));
 
-        Assert.Equal([new("v1", route)], moves.EndsToRepeat(Pictures.Of(2).View.Nodes.Values));
+        Assert.Equal([new("v1", route)], moves.EndsToRepeat(Snapshots.Of(2).View.Nodes.Values));
 
-        moves.Picture = moves.Picture.With("h3", node => node with { Incarnation = 2 });
+        moves.Snapshot = moves.Snapshot.With("h3", node => node with { Incarnation = 2 });
         Assert.Equal([new("v1", route)], moves.EndsToRepeat(before));
     }
 
@@ -49,9 +49,9 @@ public sealed class PlannedMovesTests
         Assert.Empty(moves.EndsToRepeat([]));
     }
 
-    private static (PlannedMoves, KeeperRoute) EndedKeeping()
+    private static (PlannedMoves, NodeRoute) EndedKeeping()
     {
-        var (moves, route) = (new PlannedMoves { Picture = Pictures.Of(3) }, new KeeperRoute("h2", "10.77.0.12", ""));
+        var (moves, route) = (new PlannedMoves { Snapshot = Snapshots.Of(3) }, new NodeRoute("h2", "10.77.0.12", ""));
         moves.Set(Samples.Vips(1)[0], HandoverState.Initial);
         moves.OnKeepingEnded("v1", route);
         return (moves, route);

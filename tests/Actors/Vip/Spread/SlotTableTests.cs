@@ -6,7 +6,7 @@ namespace HaActors.Actors.Tests.Vip.Spread;
 public sealed class SlotTableTests
 {
     [Fact]
-    public void Only_slots_of_a_node_that_goes_change_hands()
+    public void Only_the_slots_of_a_removed_node_are_reassigned()
     {
         var random = new Random(1);
         for (var run = 0; run < 50; run++)
@@ -14,7 +14,7 @@ public sealed class SlotTableTests
             var nodes = Enumerable.Range(1, random.Next(2, 20)).ToDictionary(i => $"h{run}-{i}", _ => random.Next(0, 1001));
             var gone = nodes.Keys.ElementAt(random.Next(nodes.Count));
 
-            var (before, after) = (SlotTable.Deal(nodes), SlotTable.Deal(nodes.Where(node => node.Key != gone).ToDictionary()));
+            var (before, after) = (SlotTable.Assign(nodes), SlotTable.Assign(nodes.Where(node => node.Key != gone).ToDictionary()));
 
             Assert.DoesNotContain(gone, after);
             Assert.All(before.Zip(after), slot => Assert.True(slot.First == gone || slot.First == slot.Second));
@@ -26,7 +26,7 @@ public sealed class SlotTableTests
     {
         var nodes = Enumerable.Range(1, 9).ToDictionary(i => $"h{i}", i => i * 50);
 
-        Assert.True(SlotTable.Deal(nodes).SequenceEqual(SlotTable.Deal(nodes.Reverse().ToDictionary())));
+        Assert.True(SlotTable.Assign(nodes).SequenceEqual(SlotTable.Assign(nodes.Reverse().ToDictionary())));
     }
 
     [Theory]
@@ -38,31 +38,31 @@ public sealed class SlotTableTests
     {
         var nodes = weights.Select((weight, i) => (weight, i)).ToDictionary(node => $"h{node.i + 1}", node => node.weight);
 
-        var counts = SlotTable.Deal(nodes).CountBy(node => node).ToDictionary();
+        var counts = SlotTable.Assign(nodes).CountBy(node => node).ToDictionary();
 
         // Four times the standard deviation of as many independent draws.
         foreach (var (node, weight) in nodes)
         {
             var share = (double)weight / weights.Sum();
-            Assert.InRange(counts[node] - (SlotRules.Count * share), -4 * Deviation(share), 4 * Deviation(share));
+            Assert.InRange(counts[node] - (SlotRouting.Count * share), -4 * Deviation(share), 4 * Deviation(share));
         }
 
-        static double Deviation(double share) => Math.Sqrt(SlotRules.Count * share * (1 - share));
+        static double Deviation(double share) => Math.Sqrt(SlotRouting.Count * share * (1 - share));
     }
 
     /// <summary>Nodes of every version have to agree: this table may never change.</summary>
     [Fact]
     public void Table_is_the_same_in_every_version()
     {
-        var table = SlotTable.Deal(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 50 });
+        var table = SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 50 });
 
         Assert.Equal("11113113122212332211233322323221", string.Concat(table.Take(32).Select(node => node[1..])));
     }
 
     [Fact]
-    public void Without_nodes_nobody_has_a_slot() => Assert.All(SlotTable.Deal(new Dictionary<string, int>()), Assert.Empty);
+    public void All_slots_are_unassigned_without_nodes() => Assert.All(SlotTable.Assign(new Dictionary<string, int>()), Assert.Empty);
 
     [Fact]
     public void Nodes_of_weight_0_share_among_themselves() =>
-        Assert.Equal(["h1", "h2"], SlotTable.Deal(new Dictionary<string, int> { ["h1"] = 0, ["h2"] = 0 }).Distinct().Order());
+        Assert.Equal(["h1", "h2"], SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 0, ["h2"] = 0 }).Distinct().Order());
 }

@@ -13,7 +13,7 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Vip.Spread;
 
-/// <summary>The actor of h1, beside h2 and h3, which serve the same VIP.</summary>
+/// <summary>Tests the actor of h1, in a cluster in which h2 and h3 serve the same VIP.</summary>
 public sealed class SpreadActorTests : ActorTest
 {
     private static readonly VipSettings Vip = Samples.Vip("web") with { Spread = VipSpread.Clients, DrainTimeout = TimeSpan.FromMinutes(1) };
@@ -21,11 +21,11 @@ public sealed class SpreadActorTests : ActorTest
     [Fact]
     public async Task Slots_go_to_another_node_once_it_knows_its_table()
     {
-        var actor = Begin();
-        actor.Tell(World());
-        await UntilAsync(() => Rules() is { } rules && rules.Holders.All(holder => holder == SlotRules.Here));
+        var actor = StartActor();
+        actor.Tell(SnapshotWith());
+        await UntilAsync(() => Rules() is { } rules && rules.Holders.All(holder => holder == SlotRouting.Here));
 
-        actor.Tell(World(Table));
+        actor.Tell(SnapshotWith(TableStamp));
 
         await UntilAsync(() => Rules()!.Holders.Distinct().Count() == 3);
         Assert.Equal([IPAddress.Parse("10.77.0.12"), IPAddress.Parse("10.77.0.13")], Rules()!.Nodes.Select(node => node.Address));
@@ -34,15 +34,15 @@ public sealed class SpreadActorTests : ActorTest
     [Fact]
     public async Task Silent_node_loses_its_slots_when_its_connection_has_closed()
     {
-        var actor = Begin();
-        actor.Tell(World(Table));
+        var actor = StartActor();
+        actor.Tell(SnapshotWith(TableStamp));
         await UntilAsync(() => Rules()?.Holders.Distinct().Count() == 3);
 
-        // Held up, perhaps.
-        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.12")], PeerPhase.Stalled));
+        // h2 may only be delayed.
+        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.12")], PeerPhase.Stalled));
         actor.Tell(new VipMessages.NodeDisconnected("h3", IsSudden: true));
         await UntilAsync(() => Engine.Suspected.Contains("10.77.0.13"));
-        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
+        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
 
         await UntilAsync(() => !Rules()!.Holders.Contains(1));
         Assert.Contains(0, Rules()!.Holders);
@@ -51,146 +51,146 @@ public sealed class SpreadActorTests : ActorTest
     [Fact]
     public async Task Stalled_node_loses_its_slots_and_keeps_its_connections()
     {
-        var actor = Begin(stallTimeout: TimeSpan.FromMilliseconds(20));
-        actor.Tell(World(Table));
+        var actor = StartActor(stallTimeout: TimeSpan.FromMilliseconds(20));
+        actor.Tell(SnapshotWith(TableStamp));
         await UntilAsync(() => Rules()?.Holders.Distinct().Count() == 3);
 
         // Heartbeats of h2 prove nothing, which is not a stall.
-        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.12")], PeerPhase.Unproven));
-        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
+        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.12")], PeerPhase.Unproven));
+        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
 
         await UntilAsync(() => !Rules()!.Holders.Contains(1));
         Assert.Contains(0, Rules()!.Holders);
-        Assert.Contains(1, FormersOfItsOwn());
+        Assert.Contains(1, PreviousHoldersOfOwnSlots());
     }
 
-    /// <summary>Its clients wait, and no actor is asked first.</summary>
+    /// <summary>Clients of a failed node are waiting, so the failover must not depend on an actor.</summary>
     [Fact]
-    public async Task Heirs_are_named_before_a_node_falls_silent()
+    public async Task Successors_are_computed_before_a_node_fails()
     {
-        var actor = Begin();
-        actor.Tell(World(Table));
+        var actor = StartActor();
+        actor.Tell(SnapshotWith(TableStamp));
         await UntilAsync(() => Rules()?.Holders.Distinct().Count() == 3);
         var left = new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100 };
-        Assert.Equal(SlotTable.Deal(left).Select(node => node == "h1" ? SlotRules.Here : 0), Rules()!.Without(1)!.Holders);
+        Assert.Equal(SlotTable.Assign(left).Select(node => node == "h1" ? SlotRouting.Here : 0), Rules()!.Without(1)!.Holders);
 
-        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.13")], PeerPhase.Gone));
+        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Gone));
 
         await UntilAsync(() => !Rules()!.Holders.Contains(1));
     }
 
-    /// <summary>The system gave its slots away while nobody could say whether that was right.</summary>
+    /// <summary>The network layer reassigned the node's slots while no actor was running to confirm that.</summary>
     [Fact]
     public async Task Node_that_was_silent_during_a_reload_gets_its_slots_back()
     {
-        var actor = Begin();
-        actor.Tell(World(Table));
+        var actor = StartActor();
+        actor.Tell(SnapshotWith(TableStamp));
         await UntilAsync(() => Rules()?.Holders.Distinct().Count() == 3);
-        await actor.GracefulStop(Patience);
+        await actor.GracefulStop(TestTimeout);
         Handover.Slots.Clear();
 
-        actor = Begin();
+        actor = StartActor();
         await UntilAsync(() => Engine.NodeWatcher is not null);
         foreach (var phase in (PeerPhase[])[PeerPhase.Gone, PeerPhase.Beating])
-            Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.13")], phase));
-        actor.Tell(World(Table));
+            Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], phase));
+        actor.Tell(SnapshotWith(TableStamp));
 
         await UntilAsync(() => Rules()?.Holders.Distinct().Count() == 3);
     }
 
-    /// <summary>Others may have connections in its slots since.</summary>
+    /// <summary>Other nodes may have accepted connections in its slots in the meantime.</summary>
     [Fact]
-    public async Task Living_node_that_was_taken_for_dead_asks_others_and_tells_them()
+    public async Task Node_wrongly_suspected_forwards_unknown_connections_and_acknowledges_the_suspicion()
     {
-        var actor = Begin();
-        actor.Tell(World(Table));
+        var actor = StartActor();
+        actor.Tell(SnapshotWith(TableStamp));
         await UntilAsync(() => Rules()?.Holders.Distinct().Count() == 3);
-        Assert.False(AsksForItsOwn());
+        Assert.False(ForwardsInOwnSlots());
 
-        actor.Tell(World(Table, new Dictionary<string, long> { ["h1"] = 7 }.ToImmutableDictionary()));
+        actor.Tell(SnapshotWith(TableStamp, new Dictionary<string, long> { ["h1"] = 7 }.ToImmutableDictionary()));
 
-        await UntilAsync(() => AsksForItsOwn() && Services.Spread.Seats is [{ HeardDoubts: { } heard }] && heard.GetValueOrDefault("h2") == 7);
+        await UntilAsync(() => ForwardsInOwnSlots() && Services.Spread.Members is [{ HeardDoubts: { } acknowledged }] && acknowledged.GetValueOrDefault("h2") == 7);
     }
 
-    /// <summary>It begins to serve alone before this node knows its slots.</summary>
+    /// <summary>The future owner starts to serve alone before this node knows its slots.</summary>
     [Fact]
-    public async Task Node_that_starts_before_there_is_an_owner_asks_the_one_that_is_to_be()
+    public async Task Node_that_starts_before_any_owner_forwards_to_the_planned_owner()
     {
         var plan = Plan.None with { Epoch = 1, Rankings = Plan.None.Rankings.Add(Vip.Name, new VipRanking(["h3", "h1", "h2"], "test")) };
 
-        Begin().Tell(World(Picture(3, plan).Owning("h3")));
+        StartActor().Tell(SnapshotWith(CreateSnapshot(3, plan).Owning("h3")));
 
         await UntilAsync(() => Rules() is not null);
-        Assert.Equal([1], FormersOfItsOwn());
+        Assert.Equal([1], PreviousHoldersOfOwnSlots());
     }
 
-    /// <summary>The other one has its slots already, but the connections were begun before it came.</summary>
+    /// <summary>The other joining node already has its slots, but the connections were opened before it joined.</summary>
     [Fact]
-    public async Task Node_that_comes_together_with_another_asks_who_was_there_before_both()
+    public async Task Nodes_that_join_together_forward_to_the_earlier_member()
     {
         var all = new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 100 }.ToImmutableDictionary();
 
-        Begin().Tell(World(Picture(3, Plan.None).Owning("h2", Vip.Name), Table, tables: [all.RemoveRange(["h1", "h3"]), all]));
+        StartActor().Tell(SnapshotWith(CreateSnapshot(3, Plan.None).Owning("h2", Vip.Name), TableStamp, tables: [all.RemoveRange(["h1", "h3"]), all]));
 
         await UntilAsync(() => Rules() is not null);
-        Assert.Equal([0], FormersOfItsOwn());
+        Assert.Equal([0], PreviousHoldersOfOwnSlots());
     }
 
-    /// <summary>What it began there would be reset when the others' slots go back to them.</summary>
+    /// <summary>Connections accepted in those slots would be reset when the slots return to their holders.</summary>
     [Fact]
-    public async Task Node_that_comes_serves_no_slots_of_a_node_that_was_taken_for_dead_before()
+    public async Task Joining_node_serves_no_slots_of_a_previously_suspected_node()
     {
         var others = new Dictionary<string, int> { ["h2"] = 100, ["h3"] = 100 }.ToImmutableDictionary();
-        var doubts = new Dictionary<string, long> { ["h3"] = 7 }.ToImmutableDictionary();
+        var suspicions = new Dictionary<string, long> { ["h3"] = 7 }.ToImmutableDictionary();
 
-        Begin().Tell(World(Picture(3, Plan.None).Owning("h2", Vip.Name), SlotTable.StampOf(SlotTable.Deal(others)), doubts, tables: [others]));
+        StartActor().Tell(SnapshotWith(CreateSnapshot(3, Plan.None).Owning("h2", Vip.Name), SlotTable.StampOf(SlotTable.Assign(others)), suspicions, tables: [others]));
 
         await UntilAsync(() => Rules() is not null);
-        Assert.Equal(SlotTable.Deal(others.Add("h1", 100)).Count(node => node == "h1"), Rules()!.Holders.Count(holder => holder == SlotRules.Here));
+        Assert.Equal(SlotTable.Assign(others.Add("h1", 100)).Count(node => node == "h1"), Rules()!.Holders.Count(holder => holder == SlotRouting.Here));
     }
 
     [Fact]
-    public async Task Node_that_comes_back_gets_its_slots_when_it_knows()
+    public async Task Returning_node_gets_its_slots_once_it_acknowledges_the_suspicion()
     {
-        var actor = Begin();
-        actor.Tell(World(Table));
+        var actor = StartActor();
+        actor.Tell(SnapshotWith(TableStamp));
         await UntilAsync(() => Rules()?.Holders.Contains(1) == true);
-        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.13")], PeerPhase.Dead));
+        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Dead));
         await UntilAsync(() => !Rules()!.Holders.Contains(1));
 
-        Engine.NodeWatcher!(new NodeLife([IPAddress.Parse("10.77.0.13")], PeerPhase.Beating));
-        await UntilAsync(() => Services.Spread.Seats is [{ Doubts: { } doubts }] && doubts.ContainsKey("h3") && Rules()!.Formers.Contains(1));
+        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Beating));
+        await UntilAsync(() => Services.Spread.Members is [{ Doubts: { } suspicions }] && suspicions.ContainsKey("h3") && Rules()!.PreviousHolders.Contains(1));
         Assert.DoesNotContain(1, Rules()!.Holders);
 
-        actor.Tell(World(Table, heard: Services.Spread.Seats[0].Doubts!["h3"]));
+        actor.Tell(SnapshotWith(TableStamp, acknowledged: Services.Spread.Members[0].Doubts!["h3"]));
 
         await UntilAsync(() => Rules()!.Holders.Contains(1));
     }
 
     [Fact]
-    public void Node_takes_the_address_when_its_rules_are_in_force()
+    public void Node_takes_the_address_only_after_its_slot_rules_are_applied()
     {
-        Handover.Held = "spread";
-        var actor = Begin();
+        Handover.BlockedCallPrefix = "spread";
+        var actor = StartActor();
         actor.Tell(new HandoverMessages.PrepareToTake(Vip.Name, false));
-        actor.Tell(World());
-        Assert.IsType<SpreadMessages.SlotsDealt>(Next());
-        actor.Tell(World(Table));
-        Assert.IsType<SpreadMessages.SlotsDealt>(Next());
+        actor.Tell(SnapshotWith());
+        Assert.IsType<SpreadMessages.SlotsAssigned>(Next());
+        actor.Tell(SnapshotWith(TableStamp));
+        Assert.IsType<SpreadMessages.SlotsAssigned>(Next());
 
         Handover.Release();
         Assert.IsType<HandoverMessages.MayTake>(Next());
 
-        object Next() => Expect<INodeMessage>(message => message is HandoverMessages.MayTake or SpreadMessages.SlotsDealt);
+        object Next() => Expect<INodeMessage>(message => message is HandoverMessages.MayTake or SpreadMessages.SlotsAssigned);
     }
 
     [Fact]
     public async Task Connections_of_the_node_are_in_its_next_report()
     {
         Handover.Connections = 12;
-        Begin().Tell(World());
+        StartActor().Tell(SnapshotWith());
 
-        await UntilAsync(() => Services.Spread.Seats is [{ Connections: 12 }]);
+        await UntilAsync(() => Services.Spread.Members is [{ Connections: 12 }]);
     }
 
     [Theory]
@@ -200,55 +200,55 @@ public sealed class SpreadActorTests : ActorTest
     {
         var actor = Start(SpreadActor.Props(Samples.Settings("h1", [Vip with { DrainTimeout = TimeSpan.FromSeconds(drainTimeout) }]), Services.Spreading, Timings));
 
-        actor.Tell(World());
+        actor.Tell(SnapshotWith());
 
-        await UntilAsync(() => Services.Spread.Seats is [{ Tables: { } told }] && told.Length == tables && told[^1].Count == 3);
+        await UntilAsync(() => Services.Spread.Members is [{ Tables: { } reported }] && reported.Length == tables && reported[^1].Count == 3);
     }
 
     [Fact]
-    public async Task Vip_that_is_spread_no_longer_is_given_up()
+    public async Task Spreading_stops_when_it_is_turned_off_for_a_vip()
     {
-        var actor = Begin();
-        actor.Tell(World());
-        await UntilAsync(() => Rules() is not null && Services.Spread.Seats.Length == 1);
-        await actor.GracefulStop(Patience);
+        var actor = StartActor();
+        actor.Tell(SnapshotWith());
+        await UntilAsync(() => Rules() is not null && Services.Spread.Members.Length == 1);
+        await actor.GracefulStop(TestTimeout);
 
         Start(SpreadActor.Props(Samples.Settings("h1", [Vip with { Spread = VipSpread.None }]), Services.Spreading, Timings));
 
         await UntilAsync(() => Handover.Calls.Contains("gather web"));
-        Assert.Empty(Services.Spread.Seats);
+        Assert.Empty(Services.Spread.Members);
     }
 
-    private static long Table => SlotTable.StampOf(SlotTable.Deal(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 100 }));
+    private static long TableStamp => SlotTable.StampOf(SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 100 }));
 
-    /// <summary>Whether others may have connections in slots of this node.</summary>
-    private bool AsksForItsOwn() => FormersOfItsOwn().Any(former => former != SlotRules.Nobody);
+    /// <summary>Whether other nodes may have connections in this node's slots.</summary>
+    private bool ForwardsInOwnSlots() => PreviousHoldersOfOwnSlots().Any(former => former != SlotRouting.NoNode);
 
-    private IEnumerable<int> FormersOfItsOwn() => Rules()!.Holders.Zip(Rules()!.Formers).Where(slot => slot.First == SlotRules.Here).Select(slot => slot.Second).Distinct();
+    private IEnumerable<int> PreviousHoldersOfOwnSlots() => Rules()!.Holders.Zip(Rules()!.PreviousHolders).Where(slot => slot.First == SlotRouting.Here).Select(slot => slot.Second).Distinct();
 
     private FakeRedundancyEngine Engine => (FakeRedundancyEngine)Services.Redundancy;
 
-    private SlotRules? Rules() => Handover.Slots.GetValueOrDefault(Vip.Name);
+    private SlotRouting? Rules() => Handover.Slots.GetValueOrDefault(Vip.Name);
 
-    private IActorRef Begin(TimeSpan? stallTimeout = null) =>
-        Start(SpreadActor.Props(Samples.Settings("h1", [Vip]), Services.Spreading, Timings with { StallTimeout = stallTimeout ?? Patience }));
+    private IActorRef StartActor(TimeSpan? stallTimeout = null) =>
+        Start(SpreadActor.Props(Samples.Settings("h1", [Vip]), Services.Spreading, Timings with { StallTimeout = stallTimeout ?? TestTimeout }));
 
-    /// <summary>All three take part; the others go by a table.</summary>
-    /// <param name="doubts">Of the others, about each node.</param>
-    /// <param name="heard">The doubt of h1 that they go by.</param>
-    private static ClusterPicture World(long table = 0, ImmutableDictionary<string, long>? doubts = null, long heard = 0) =>
-        World(Picture(3, Plan.None).Owning("h1", Vip.Name), table, doubts, heard);
+    /// <summary>A snapshot in which all three nodes take part and the peers use the given table.</summary>
+    /// <param name="suspicions">The peers' suspicions about each node.</param>
+    /// <param name="acknowledged">The suspicion of h1 that the peers have acknowledged.</param>
+    private static ClusterSnapshot SnapshotWith(long table = 0, ImmutableDictionary<string, long>? suspicions = null, long acknowledged = 0) =>
+        SnapshotWith(CreateSnapshot(3, Plan.None).Owning("h1", Vip.Name), table, suspicions, acknowledged);
 
-    private static ClusterPicture World(
-        ClusterPicture picture, long table = 0, ImmutableDictionary<string, long>? doubts = null, long heard = 0, ImmutableArray<ImmutableDictionary<string, int>>? tables = null) =>
-        new[] { "h1", "h2", "h3" }.Aggregate(picture, (picture, node) => picture.Reporting(node, report => report with
+    private static ClusterSnapshot SnapshotWith(
+        ClusterSnapshot snapshot, long table = 0, ImmutableDictionary<string, long>? suspicions = null, long acknowledged = 0, ImmutableArray<ImmutableDictionary<string, int>>? tables = null) =>
+        new[] { "h1", "h2", "h3" }.Aggregate(snapshot, (snapshot, node) => snapshot.Reporting(node, report => report with
         {
-            Seats = [new ClusterMessages.Seat(Vip.Name, new KeeperRoute(node, $"10.77.0.1{node[1]}", ""), 0x0200_0000_0000 + node[1])
+            Seats = [new ClusterMessages.SpreadMember(Vip.Name, new NodeRoute(node, $"10.77.0.1{node[1]}", ""), 0x0200_0000_0000 + node[1])
         {
             Table = table,
             Tables = tables,
-            Doubts = node == "h1" ? null : doubts,
-            HeardDoubts = new Dictionary<string, long> { ["h1"] = heard }.ToImmutableDictionary(),
+            Doubts = node == "h1" ? null : suspicions,
+            HeardDoubts = new Dictionary<string, long> { ["h1"] = acknowledged }.ToImmutableDictionary(),
         }],
         }));
 }

@@ -11,7 +11,7 @@ public sealed class LiveTableTests
     private static readonly Row First = new("a", "up", 3);
 
     [Fact]
-    public void Viewer_who_knows_nothing_gets_all_that_is_not_empty() =>
+    public void New_viewer_gets_all_non_empty_columns() =>
         Assert.Equal("""{"rows":{"set":{"a":{"name":"a","state":"up","count":3},"b":{"name":"b"}}}}""", Written([First, new Row("b", "", 0)], null));
 
     [Fact]

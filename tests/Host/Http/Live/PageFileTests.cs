@@ -8,11 +8,11 @@ namespace HaActors.Host.Tests.Http.Live;
 
 public sealed partial class PageFileTests
 {
-    /// <summary>Less than a photograph, so that it opens at once over any line.</summary>
-    private const int Most = 100_000;
+    /// <summary>Smaller than a photograph, so that the page opens immediately on any connection.</summary>
+    private const int MaxBytes = 100_000;
 
     [Fact]
-    public void Page_is_small() => Assert.InRange(PageFiles.Size, 1000, Most);
+    public void Page_is_small() => Assert.InRange(PageFiles.Size, 1000, MaxBytes);
 
     [Fact]
     public async Task Every_file_that_the_page_names_is_served_by_the_node()
@@ -22,14 +22,14 @@ public sealed partial class PageFileTests
         using var first = await client.GetAsync("/");
         Assert.Contains("frame-ancestors 'none'", first.Headers.GetValues("Content-Security-Policy").Single());
 
-        var (seen, left) = (new HashSet<string>(), new Queue<string>(Named().Matches(await first.Content.ReadAsStringAsync()).Select(match => match.Groups[1].Value)));
+        var (seen, left) = (new HashSet<string>(), new Queue<string>(ReferencedFile().Matches(await first.Content.ReadAsStringAsync()).Select(match => match.Groups[1].Value)));
         while (left.TryDequeue(out var path))
         {
             if (!seen.Add(path))
                 continue;
             var text = await client.GetStringAsync(path);
             Assert.DoesNotMatch(@"https?://(?!www\.w3\.org/2000/svg)", text);
-            foreach (Match module in Imported().Matches(text))
+            foreach (Match module in ImportedModule().Matches(text))
                 left.Enqueue($"page/{module.Groups[1].Value}");
         }
 
@@ -38,8 +38,8 @@ public sealed partial class PageFileTests
     }
 
     [GeneratedRegex("(?:src|href)=\"(page/[^\"]+)\"")]
-    private static partial Regex Named();
+    private static partial Regex ReferencedFile();
 
     [GeneratedRegex(@"from '\./([^']+)'")]
-    private static partial Regex Imported();
+    private static partial Regex ImportedModule();
 }

@@ -16,7 +16,7 @@ public sealed class PathHealthTests
     }
 
     [Fact]
-    public void Finding_holds_until_most_connections_since_then_pass()
+    public void Finding_is_reported_until_most_later_connections_succeed()
     {
         Assert.Null(Update(0, translated: 1000, passed: 1000));
         Assert.Equal("cause", Update(1, translated: 1000, passed: 1000, "cause"));

@@ -12,14 +12,14 @@ namespace HaActors.Net.Tests.Health.Schedule;
 
 public sealed class CheckSchedulerTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly CheckStart AtOnce = default;
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly CheckStart Immediately = default;
 
     private static readonly CheckSettings Quick = new(
         new TcpProbeSettings(), Inter: Milliseconds(40), FastInter: Milliseconds(20), DownInter: Milliseconds(40), Timeout: Milliseconds(40), Rise: 2, Fall: 3);
 
-    // So long that a busy machine does not make a probe late; only the first intervals pass in a test.
-    private static readonly CheckSettings Calm = Quick with
+    // Long enough that a busy machine does not make a probe time out. A test only runs through the first few intervals.
+    private static readonly CheckSettings Slow = Quick with
     {
         Inter = TimeSpan.FromSeconds(1),
         FastInter = TimeSpan.FromSeconds(1),
@@ -30,12 +30,12 @@ public sealed class CheckSchedulerTests : IDisposable
     private static readonly CheckSettings Rare = Quick with { Inter = TimeSpan.FromHours(1), DownInter = TimeSpan.FromHours(1), Timeout = TimeSpan.FromHours(1) };
 
     private readonly CheckScheduler _scheduler = new();
-    private readonly BlockingCollection<CheckReport> _told = [];
+    private readonly BlockingCollection<CheckReport> _reports = [];
 
     [Fact]
     public void Tcp_check_counts_rise_and_fall_of_a_real_server()
     {
-        var patient = Quick with { Timeout = Patience, Inter = Patience, FastInter = Milliseconds(10), DownInter = Milliseconds(10) };
+        var patient = Quick with { Timeout = TestTimeout, Inter = TestTimeout, FastInter = Milliseconds(10), DownInter = Milliseconds(10) };
         var port = TestPorts.Next();
         var server = new TcpListener(IPAddress.Loopback, port);
         server.Start();
@@ -50,12 +50,12 @@ public sealed class CheckSchedulerTests : IDisposable
         Assert.Equal((GoingUp, ProbeCode.L4OK), Next());
         Assert.Equal((Up, ProbeCode.L4OK), Next());
         server.Stop();
-        // While it was down, none counts.
-        Assert.Equal(patient.Fall + 1, Told().Failed);
+        // Failures while the server was down are not counted.
+        Assert.Equal(patient.Fall + 1, NextReport().Failed);
 
         (HealthState, ProbeCode) Next()
         {
-            var report = Told();
+            var report = NextReport();
             return (report.State, report.Last.Code);
         }
     }
@@ -70,137 +70,137 @@ public sealed class CheckSchedulerTests : IDisposable
         holder.Connect(full.LocalEndPoint!);
         using var check = Start(Quick, Tcp(Quick, ((IPEndPoint)full.LocalEndPoint!).Port));
 
-        var report = Told();
+        var report = NextReport();
 
         Assert.Equal((Starting, ProbeCode.L4TOUT, "no connection within 40 ms"), (report.State, report.Last.Code, report.Last.Detail));
     }
 
     [Fact]
-    public void Only_changes_are_told()
+    public void Only_changes_are_reported()
     {
         using var probes = new Probes();
-        using var check = Start(Calm, probes);
-        Assert.Equal(Up, Told().State);
+        using var check = Start(Slow, probes);
+        Assert.Equal(Up, NextReport().State);
 
         probes.WaitFor(3);
 
-        Assert.Empty(_told);
+        Assert.Empty(_reports);
     }
 
     [Fact]
-    public void Ticks_never_queue_behind_a_slow_probe_which_counts_as_failed()
+    public void Slow_probe_counts_as_failed_and_probes_never_overlap()
     {
         using var probes = new Probes { IsHeld = true };
-        using var check = Start(Calm with { Timeout = Milliseconds(100) }, probes);
+        using var check = Start(Slow with { Timeout = Milliseconds(100) }, probes);
 
-        var first = Told();
+        var first = NextReport();
         Assert.Equal((Starting, ProbeCode.L7TOUT), (first.State, first.Last.Code));
-        Assert.Equal(1, probes.Begun);
+        Assert.Equal(1, probes.Started);
         probes.IsHeld = false;
-        Assert.Equal(Up, Told().State);
-        Assert.Equal(1, probes.MostAtOnce);
+        Assert.Equal(Up, NextReport().State);
+        Assert.Equal(1, probes.MaxConcurrent);
     }
 
     [Theory]
-    [InlineData(SuspicionEffect.FailCheck, GoingDown)]
-    [InlineData(SuspicionEffect.SuddenDeath, GoingDown)]
-    [InlineData(SuspicionEffect.MarkDown, Down)]
-    public void Suspicion_is_a_verdict_and_hastens_the_next_probe(SuspicionEffect effect, HealthState state)
+    [InlineData(TrafficErrorAction.FailCheck, GoingDown)]
+    [InlineData(TrafficErrorAction.SuddenDeath, GoingDown)]
+    [InlineData(TrafficErrorAction.MarkDown, Down)]
+    public void Suspicion_changes_the_state_and_brings_the_next_probe_forward(TrafficErrorAction effect, HealthState state)
     {
         using var probes = new Probes();
         using var check = Start(Rare, probes);
-        Assert.Equal(Up, Told().State);
+        Assert.Equal(Up, NextReport().State);
 
-        check.Suspect(effect, "10 errors of traffic in a row");
+        check.OnTrafficError(effect, "10 errors of traffic in a row");
 
-        var report = Told();
+        var report = NextReport();
         Assert.Equal((state, "10 errors of traffic in a row"), (report.State, report.Last.Detail));
         probes.WaitFor(2);
     }
 
     [Fact]
-    public void Suspicion_of_the_mildest_kind_only_hastens()
+    public void FastInter_suspicion_only_brings_the_next_probe_forward()
     {
         using var probes = new Probes();
         using var check = Start(Rare, probes);
-        Assert.Equal(Up, Told().State);
+        Assert.Equal(Up, NextReport().State);
 
-        check.Suspect(SuspicionEffect.FastInter, "");
+        check.OnTrafficError(TrafficErrorAction.FastInter, "");
         probes.WaitFor(2);
 
-        Assert.Empty(_told);
+        Assert.Empty(_reports);
     }
 
     [Theory]
     [InlineData(ObserveLayer.Layer4, ProbeCode.L4CON)]
     [InlineData(ObserveLayer.Layer7, ProbeCode.L7STS)]
-    public void Code_of_a_suspicion_is_of_the_layer_that_is_observed(ObserveLayer layer, ProbeCode code)
+    public void Suspicion_code_matches_the_observed_layer(ObserveLayer layer, ProbeCode code)
     {
         using var probes = new Probes();
         using var check = Start(Rare with { Observe = layer }, probes);
-        Assert.Equal(Up, Told().State);
+        Assert.Equal(Up, NextReport().State);
 
-        check.Suspect(SuspicionEffect.MarkDown, "10 errors");
+        check.OnTrafficError(TrafficErrorAction.MarkDown, "10 errors");
 
-        Assert.Equal((Down, code), (Told() is { } report ? (report.State, report.Last.Code) : default));
+        Assert.Equal((Down, code), (NextReport() is { } report ? (report.State, report.Last.Code) : default));
     }
 
     [Fact]
-    public void Check_rests_after_its_runs_whatever_traffic_says_then()
+    public void Check_stops_after_its_run_limit_and_ignores_traffic_errors()
     {
         using var probes = new Probes();
         using var check = Start(Quick with { Runs = 3 }, probes);
-        using var other = _scheduler.Start(Quick, new Probes { Code = ProbeCode.L7STS }, AtOnce, _ => { });
+        using var other = _scheduler.Start(Quick, new Probes { Code = ProbeCode.L7STS }, Immediately, _ => { });
 
-        // The other one goes on for far longer than three runs take, and than a fourth would be away.
-        OthersGoOn();
-        var begun = probes.Begun;
-        while (_told.TryTake(out _))
+        // Let the other check run well past the time of three runs and of a possible fourth.
+        WaitForOtherProbes();
+        var begun = probes.Started;
+        while (_reports.TryTake(out _))
         {
         }
-        check.Suspect(SuspicionEffect.MarkDown, "10 errors");
-        OthersGoOn();
+        check.OnTrafficError(TrafficErrorAction.MarkDown, "10 errors");
+        WaitForOtherProbes();
 
-        // On a busy machine one may last beyond the next one's turn, which is a run, too.
+        // On a busy machine a probe may overrun the start of the next one, which also counts as a run.
         Assert.InRange(begun, 1, 3);
-        Assert.Equal(begun, probes.Begun);
-        Assert.Empty(_told);
+        Assert.Equal(begun, probes.Started);
+        Assert.Empty(_reports);
 
-        void OthersGoOn()
+        void WaitForOtherProbes()
         {
             var probed = _scheduler.Probes;
-            Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= probed + 40, Patience));
+            Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= probed + 40, TestTimeout));
         }
     }
 
     [Theory]
     [InlineData(CheckStatus.AlwaysFail, ProbeCode.L7OK, Down, "always-fail; well")]
     [InlineData(CheckStatus.AlwaysSuccess, ProbeCode.L7STS, Up, "always-success; well")]
-    public void State_that_is_set_is_told_beside_what_was_found(CheckStatus status, ProbeCode code, HealthState state, string detail)
+    public void Forced_state_is_reported_with_the_probe_result(CheckStatus status, ProbeCode code, HealthState state, string detail)
     {
         using var probes = new Probes { Code = code, Detail = "well" };
         using var check = Start(Rare with { Status = status }, probes);
 
-        var report = Told();
+        var report = NextReport();
         Assert.Equal((state, code, detail), (report.State, report.Last.Code, report.Last.Detail));
     }
 
     [Fact]
-    public void What_was_known_before_is_gone_on_from()
+    public void Check_resumes_from_the_previous_state()
     {
         using var probes = new Probes { Code = ProbeCode.L7STS };
-        using var check = Start(Quick, probes, AtOnce with { Counter = new HealthCounter(Up, 0) });
+        using var check = Start(Quick, probes, Immediately with { Counter = new HealthCounter(Up, 0) });
 
-        Assert.Equal(GoingDown, Told().State);
+        Assert.Equal(GoingDown, NextReport().State);
     }
 
     [Fact]
-    public void Server_that_comes_back_and_wants_no_sessions_yet_stays_down()
+    public void Down_server_that_requests_draining_stays_down()
     {
         using var probes = new Probes { Code = ProbeCode.L7OKC };
-        using var check = Start(Quick, probes, AtOnce with { Counter = new HealthCounter(Down, 0) });
+        using var check = Start(Quick, probes, Immediately with { Counter = new HealthCounter(Down, 0) });
 
-        var report = Told();
+        var report = NextReport();
         Assert.Equal((Down, ProbeCode.L7STS), (report.State, report.Last.Code));
     }
 
@@ -208,19 +208,19 @@ public sealed class CheckSchedulerTests : IDisposable
     [InlineData(Up)]
     [InlineData(Down)]
     [InlineData(Starting)]
-    public void Shortage_of_this_machine_is_no_verdict(HealthState state)
+    public void Local_resource_shortage_does_not_change_the_state(HealthState state)
     {
         using var probes = new Probes { Code = ProbeCode.SOCKERR };
-        using var check = Start(Quick with { Runs = 3 }, probes, AtOnce with { Counter = new HealthCounter(state, 0) });
+        using var check = Start(Quick with { Runs = 3 }, probes, Immediately with { Counter = new HealthCounter(state, 0) });
 
         probes.WaitFor(5);
 
-        Assert.Equal((state, ProbeCode.SOCKERR), (Told() is { } report ? (report.State, report.Last.Code) : default));
-        Assert.Empty(_told);
+        Assert.Equal((state, ProbeCode.SOCKERR), (NextReport() is { } report ? (report.State, report.Last.Code) : default));
+        Assert.Empty(_reports);
     }
 
     [Fact]
-    public void Disposing_gives_the_probe_up_and_tells_nothing_more()
+    public void Dispose_cancels_the_probe_and_stops_reports()
     {
         using var probes = new Probes { IsHeld = true };
         var check = Start(Rare, probes);
@@ -228,8 +228,8 @@ public sealed class CheckSchedulerTests : IDisposable
 
         check.Dispose();
 
-        Assert.True(probes.Cancelled.Wait(Patience));
-        Assert.Empty(_told);
+        Assert.True(probes.Cancelled.Wait(TestTimeout));
+        Assert.Empty(_reports);
     }
 
     [Fact]
@@ -240,24 +240,24 @@ public sealed class CheckSchedulerTests : IDisposable
         IScheduledCheck[] checks = [.. Enumerable.Range(0, 10).Select(i =>
         {
             var times = begun[i] = [];
-            return Start(Calm, new Probes { OnBegin = () => times.Add(clock.Elapsed) }, AtOnce with { Phase = (i + 1) / 10.0 });
+            return Start(Slow, new Probes { OnStart = () => times.Add(clock.Elapsed) }, Immediately with { Phase = (i + 1) / 10.0 });
         })];
 
-        Assert.True(SpinWait.SpinUntil(() => begun.Values.All(times => times.Count >= 3), Patience));
-        // As a paused machine would, hold up the scheduler for two intervals: what is late goes on in its own place.
+        Assert.True(SpinWait.SpinUntil(() => begun.Values.All(times => times.Count >= 3), TestTimeout));
+        // Block the scheduler for two intervals, as a paused machine would. Late checks must keep their own phase.
         using var held = new ManualResetEventSlim();
-        using var holds = _scheduler.Start(Rare, new Probes(), AtOnce, _ =>
+        using var holds = _scheduler.Start(Rare, new Probes(), Immediately, _ =>
         {
             held.Set();
             Thread.Sleep(2200);
         });
-        Assert.True(held.Wait(Patience));
+        Assert.True(held.Wait(TestTimeout));
         int[] before = [.. begun.Values.Select(times => times.Count)];
-        Assert.True(SpinWait.SpinUntil(() => begun.Values.Zip(before).All(pair => pair.First.Count >= pair.Second + 5), Patience));
+        Assert.True(SpinWait.SpinUntil(() => begun.Values.Zip(before).All(pair => pair.First.Count >= pair.Second + 5), TestTimeout));
         foreach (var check in checks)
             check.Dispose();
 
-        // An interval apart, but each at a time of its own. Generous, as others run on this machine.
+        // Each check runs once per interval, at its own phase. The range is generous because the machine is shared.
         double[] last = [.. begun.Values.Zip(before).Select(pair => pair.First[pair.Second + 3].TotalSeconds % 1)];
         Assert.InRange(last.Max() - last.Min(), 0.5, 1);
     }
@@ -267,25 +267,25 @@ public sealed class CheckSchedulerTests : IDisposable
     [InlineData(10_000, 17)]
     [InlineData(2000, 64)]
     [InlineData(100, 1000)]
-    public void Probes_of_a_second_begin_together_as_far_as_a_hundredth_of_their_interval_allows(long interval, int turns)
+    public void Probe_starts_are_batched_within_one_percent_of_the_interval(long interval, int turns)
     {
         long[] due = [.. Enumerable.Range(4096, 1000)];
 
-        long[] begun = [.. due.Select(time => ScheduledCheck.TurnAfter(time, interval))];
+        long[] begun = [.. due.Select(time => ScheduledCheck.AlignDueTime(time, interval))];
 
         Assert.Equal(turns, begun.Distinct().Count());
         Assert.All(due.Zip(begun), pair => Assert.InRange(pair.Second - pair.First, 0, interval / 100));
     }
 
     [Fact]
-    public void Thousands_of_checks_speak_forty_times_a_second_when_there_is_no_news()
+    public void Unchanged_results_are_limited_to_forty_reports_a_second()
     {
-        Assert.Equal(10_000, _scheduler.QuietInterval);
+        Assert.Equal(10_000, _scheduler.UnchangedReportInterval);
 
         for (var i = 0; i < 2000; i++)
             Start(Rare with { StartDelay = TimeSpan.FromHours(1) }, new Probes());
 
-        Assert.True(SpinWait.SpinUntil(() => _scheduler.QuietInterval == 50_000, Patience), $"{_scheduler.QuietInterval} ms");
+        Assert.True(SpinWait.SpinUntil(() => _scheduler.UnchangedReportInterval == 50_000, TestTimeout), $"{_scheduler.UnchangedReportInterval} ms");
     }
 
     public void Dispose() => _scheduler.Dispose();
@@ -295,15 +295,15 @@ public sealed class CheckSchedulerTests : IDisposable
     private static IProbe Tcp(CheckSettings check, int port) =>
         new ProbeFactory().Create("app", check, new ServerSettings("s1", "127.0.0.1", port, 100, false));
 
-    private IScheduledCheck Start(CheckSettings check, IProbe probe, CheckStart start = default) => _scheduler.Start(check, probe, start, _told.Add);
+    private IScheduledCheck Start(CheckSettings check, IProbe probe, CheckStart start = default) => _scheduler.Start(check, probe, start, _reports.Add);
 
-    private CheckReport Told()
+    private CheckReport NextReport()
     {
-        Assert.True(_told.TryTake(out var report, Patience), "nothing was told");
+        Assert.True(_reports.TryTake(out var report, TestTimeout), "nothing was told");
         return report;
     }
 
-    /// <summary>Probes that succeed at once, or wait while they are held.</summary>
+    /// <summary>Fake probes that succeed immediately, or block while held.</summary>
     private sealed class Probes : IProbe, IDisposable
     {
         private readonly ManualResetEventSlim _free = new(initialState: true);
@@ -314,13 +314,13 @@ public sealed class CheckSchedulerTests : IDisposable
 
         public string Detail { get; init; } = "";
 
-        public Action OnBegin { get; init; } = () => { };
+        public Action OnStart { get; init; } = () => { };
 
         public ManualResetEventSlim Cancelled { get; } = new();
 
-        public int Begun => _begun;
+        public int Started => _begun;
 
-        public int MostAtOnce { get; private set; }
+        public int MaxConcurrent { get; private set; }
 
         public bool IsHeld
         {
@@ -335,8 +335,8 @@ public sealed class CheckSchedulerTests : IDisposable
 
         public Task<ProbeResult> RunAsync(CancellationToken cancel)
         {
-            OnBegin();
-            MostAtOnce = Math.Max(MostAtOnce, Interlocked.Increment(ref _running));
+            OnStart();
+            MaxConcurrent = Math.Max(MaxConcurrent, Interlocked.Increment(ref _running));
             Interlocked.Increment(ref _begun);
             try
             {
@@ -351,7 +351,7 @@ public sealed class CheckSchedulerTests : IDisposable
             return Task.FromResult(new ProbeResult(Code, Detail, TimeSpan.Zero));
         }
 
-        public void WaitFor(int probes) => Assert.True(SpinWait.SpinUntil(() => _begun >= probes, Patience), $"{_begun} probes");
+        public void WaitFor(int probes) => Assert.True(SpinWait.SpinUntil(() => _begun >= probes, TestTimeout), $"{_begun} probes");
 
         public void Dispose() => _free.Set();
     }

@@ -9,13 +9,13 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Health.Schedule;
 
-/// <summary>tcp checks on the scheduler's own sockets, which all of them share.</summary>
+/// <summary>Tests TCP checks, which all share the scheduler's sockets.</summary>
 public sealed class ConnectCheckTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly CheckSettings Quick = new(
-        new TcpProbeSettings(), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(20), Patience, Rise: 1, Fall: 1);
+        new TcpProbeSettings(), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(20), TestTimeout, Rise: 1, Fall: 1);
 
     private readonly CheckScheduler _scheduler = new();
 
@@ -26,13 +26,13 @@ public sealed class ConnectCheckTests : IDisposable
     {
         using var server = Listening(IPAddress.Loopback);
         using var check = Start(Quick, Port(server), _ => { }, host);
-        Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= 40, Patience));
+        Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= 40, TestTimeout));
 
         var seen = 0;
         for (; server.Pending(); seen++)
             server.AcceptSocket().Dispose();
 
-        // The held packet leaves after 40 ms all the same, which a busy machine may need for a probe.
+        // The delayed packet is still sent after 40 ms, and a probe can take that long on a busy machine.
         Assert.InRange(seen, 0, 20);
     }
 
@@ -40,14 +40,14 @@ public sealed class ConnectCheckTests : IDisposable
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
     [InlineData("::ffff:127.0.0.1")]
-    public void Sockets_that_were_refused_and_let_in_are_good_for_other_servers(string host)
+    public void Sockets_are_reusable_after_refused_and_successful_connects(string host)
     {
         using var good = Listening(host == "::1" ? IPAddress.IPv6Loopback : IPAddress.Loopback);
         var (well, ill) = (new ConcurrentQueue<CheckReport>(), new ConcurrentQueue<CheckReport>());
         using var one = Start(Quick, Port(good), well.Enqueue, host);
         using var other = Start(Quick, TestPorts.Next(), ill.Enqueue);
 
-        Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= 100, Patience));
+        Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= 100, TestTimeout));
 
         Assert.NotEmpty(well);
         Assert.All(well, report => Assert.Equal((HealthState.Up, ProbeCode.L4OK), (report.State, report.Last.Code)));
@@ -60,47 +60,47 @@ public sealed class ConnectCheckTests : IDisposable
     {
         using var server = Listening(IPAddress.Loopback);
         using var silence = new ManualResetEventSlim();
-        using var told = new BlockingCollection<CheckReport>();
+        using var reports = new BlockingCollection<CheckReport>();
         var names = new HostNames(_ =>
         {
             silence.Wait();
             return [IPAddress.Loopback];
         });
 
-        using var impatient = Start(Quick with { Timeout = TimeSpan.FromMilliseconds(100), Inter = Patience, DownInter = Patience }, Port(server), told.Add, "web.example", names);
+        using var impatient = Start(Quick with { Timeout = TimeSpan.FromMilliseconds(100), Inter = TestTimeout, DownInter = TestTimeout }, Port(server), reports.Add, "web.example", names);
         Assert.Equal((HealthState.Down, ProbeCode.L4TOUT, "web.example does not resolve: no answer yet"), Next());
-        using var patient = Start(Quick with { Inter = Patience }, Port(server), told.Add, "web.example", names);
+        using var patient = Start(Quick with { Inter = TestTimeout }, Port(server), reports.Add, "web.example", names);
         silence.Set();
         Assert.Equal((HealthState.Up, ProbeCode.L4OK, ""), Next());
 
         (HealthState, ProbeCode, string) Next() =>
-            told.TryTake(out var report, Patience) ? (report.State, report.Last.Code, report.Last.Detail) : default;
+            reports.TryTake(out var report, TestTimeout) ? (report.State, report.Last.Code, report.Last.Detail) : default;
     }
 
     [Fact]
     public void Name_without_an_address_is_L4CON()
     {
-        using var told = new BlockingCollection<CheckReport>();
-        using var check = Start(Quick with { Inter = Patience, DownInter = Patience }, 80, told.Add, "web.example", new HostNames(_ => []));
+        using var reports = new BlockingCollection<CheckReport>();
+        using var check = Start(Quick with { Inter = TestTimeout, DownInter = TestTimeout }, 80, reports.Add, "web.example", new HostNames(_ => []));
 
-        Assert.True(told.TryTake(out var report, Patience));
+        Assert.True(reports.TryTake(out var report, TestTimeout));
         Assert.Equal((ProbeCode.L4CON, "web.example does not resolve: it has no address"), (report.Last.Code, report.Last.Detail));
     }
 
     [Fact]
-    public void More_checks_than_are_looked_at_together_may_be_due_at_once()
+    public void More_checks_than_one_batch_can_be_due_simultaneously()
     {
         const int checks = 600;
         using var server = Listening(IPAddress.Loopback);
         var port = Port(server);
-        var told = new ConcurrentQueue<CheckReport>();
-        var rare = Quick with { Inter = TimeSpan.FromHours(1), Timeout = Patience };
+        var reports = new ConcurrentQueue<CheckReport>();
+        var rare = Quick with { Inter = TimeSpan.FromHours(1), Timeout = TestTimeout };
         var started = new List<IScheduledCheck>();
         for (var i = 0; i < checks; i++)
-            started.Add(Start(rare, port, told.Enqueue));
+            started.Add(Start(rare, port, reports.Enqueue));
 
-        Assert.True(SpinWait.SpinUntil(() => told.Count == checks, Patience), $"{told.Count} have ended");
-        Assert.All(told, report => Assert.Equal((HealthState.Up, ProbeCode.L4OK), (report.State, report.Last.Code)));
+        Assert.True(SpinWait.SpinUntil(() => reports.Count == checks, TestTimeout), $"{reports.Count} have ended");
+        Assert.All(reports, report => Assert.Equal((HealthState.Up, ProbeCode.L4OK), (report.State, report.Last.Code)));
         started.ForEach(check => check.Dispose());
     }
 
@@ -113,8 +113,8 @@ public sealed class ConnectCheckTests : IDisposable
         return listener;
     }
 
-    private IScheduledCheck Start(CheckSettings check, int port, Action<CheckReport> told, string host = "127.0.0.1", IHostNames? names = null) =>
-        _scheduler.Start(check, new ProbeFactory(names).Create("app", check, new ServerSettings("s1", host, port, 100, false)), default, told);
+    private IScheduledCheck Start(CheckSettings check, int port, Action<CheckReport> reports, string host = "127.0.0.1", IHostNames? names = null) =>
+        _scheduler.Start(check, new ProbeFactory(names).Create("app", check, new ServerSettings("s1", host, port, 100, false)), default, reports);
 
     private static int Port(TcpListener server) => ((IPEndPoint)server.LocalEndpoint).Port;
 }

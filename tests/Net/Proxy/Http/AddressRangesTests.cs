@@ -21,17 +21,17 @@ public sealed class AddressRangesTests
     [InlineData("2001:db9::", false)]
     [InlineData("::1", true)]
     [InlineData("::2", false)]
-    public void Address_is_in_one_of_the_networks(string address, bool isIn) => Assert.Equal(isIn, Ranges.Contain(IPAddress.Parse(address).GetAddressBytes()));
+    public void Address_is_in_one_of_the_networks(string address, bool isIn) => Assert.Equal(isIn, Ranges.Contains(IPAddress.Parse(address).GetAddressBytes()));
 
     [Theory]
     [InlineData("0.0.0.0/0", "255.255.255.255", true)]
     [InlineData("0.0.0.0/0", "::1", false)]
     [InlineData("::/0", "ffff::", true)]
-    public void Network_of_all_addresses_has_all_of_its_kind(string network, string address, bool isIn) =>
-        Assert.Equal(isIn, new AddressRanges([IPNetwork.Parse(network)]).Contain(IPAddress.Parse(address).GetAddressBytes()));
+    public void Zero_prefix_matches_every_address_of_its_family(string network, string address, bool isIn) =>
+        Assert.Equal(isIn, new AddressRanges([IPNetwork.Parse(network)]).Contains(IPAddress.Parse(address).GetAddressBytes()));
 
     [Fact]
-    public void Long_list_says_the_same_as_its_networks()
+    public void Long_list_matches_the_same_addresses_as_a_linear_search()
     {
         var random = new Random(1);
         IPNetwork[] networks =
@@ -44,12 +44,12 @@ public sealed class AddressRangesTests
         for (var i = 0; i < 5000; i++)
         {
             var address = i % 2 == 0 ? new IPAddress((uint)random.Next()) : networks[random.Next(networks.Length)].BaseAddress;
-            Assert.Equal(networks.Any(network => network.Contains(address)), ranges.Contain(address.GetAddressBytes()));
+            Assert.Equal(networks.Any(network => network.Contains(address)), ranges.Contains(address.GetAddressBytes()));
         }
 
-        Assert.True(ranges.Contain([255, 255, 255, 255]) && ranges.Contain([10, 255, 255, 255]) && !ranges.Contain([11, 255, 255, 255]));
+        Assert.True(ranges.Contains([255, 255, 255, 255]) && ranges.Contains([10, 255, 255, 255]) && !ranges.Contains([11, 255, 255, 255]));
     }
 
     [Fact]
-    public void No_network_has_no_address() => Assert.False(new AddressRanges([]).Contain([10, 0, 0, 1]));
+    public void Empty_list_matches_nothing() => Assert.False(new AddressRanges([]).Contains([10, 0, 0, 1]));
 }

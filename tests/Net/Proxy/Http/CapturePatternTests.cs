@@ -42,7 +42,7 @@ public sealed class CapturePatternTests
     {
         var pattern = new CapturePattern("/api/(.*)");
         var text = "/x/api/1"u8.ToArray();
-        Allocations.AreNone(() => pattern.Match(text));
+        Allocations.AssertNone(() => pattern.Match(text));
     }
 
     [Theory]
@@ -51,7 +51,7 @@ public sealed class CapturePatternTests
     [InlineData("(?<name>a)")]
     [InlineData("a\\b")]
     [InlineData("((a{100}){100}){100}")]
-    public void What_it_does_not_know_is_refused(string pattern) =>
+    public void Unsupported_syntax_is_rejected(string pattern) =>
         Assert.Throws<NotSupportedException>(() => new CapturePattern(pattern));
 
     private static void AssertSame(string pattern, string text)
@@ -65,7 +65,9 @@ public sealed class CapturePatternTests
             Assert.True(expected.Groups[group].Value == Encoding.Latin1.GetString(found.Group(bytes, group)), $"{pattern} in {text}: group {group}");
     }
 
-    /// <summary>No repetition of what can be empty: of that, .NET takes one more empty turn, which changes its groups.</summary>
+    /// <summary>
+    /// Never repeats an expression that can match the empty string: .NET runs one more empty iteration, which changes its groups.
+    /// </summary>
     private static string Expression(Random random, int depth) => random.Next(depth > 0 ? 8 : 3) switch
     {
         0 => "a",

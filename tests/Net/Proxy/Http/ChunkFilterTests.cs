@@ -16,10 +16,10 @@ public sealed class ChunkFilterTests
     [InlineData("5 ; name\r\nhello\r\n0 \r\n\r\n", "5\r\nhello\r\n0\r\n\r\n")]
     [InlineData("1\r\nx\r\n0\r\nX-Sum: 1\r\n\r\n", "1\r\nx\r\n0\r\nX-Sum: 1\r\n\r\n")]
     [InlineData("0\r\nContent-Length: 5\r\nX: 1\r\nHost: b\r\nTransfer-Encoding: chunked\r\n\r\n", "0\r\nX: 1\r\n\r\n")]
-    public void Body_passes_in_its_canonical_form_however_it_is_cut(string body, string passed)
+    public void Body_is_normalized_for_any_read_size(string body, string passed)
     {
-        for (var piece = 1; piece <= body.Length; piece++)
-            Assert.Equal(new Filtered(passed, true, false, 0), Run(body, piece));
+        for (var readSize = 1; readSize <= body.Length; readSize++)
+            Assert.Equal(new Filtered(passed, true, false, 0), Run(body, readSize));
     }
 
     [Theory]
@@ -46,10 +46,10 @@ public sealed class ChunkFilterTests
     [InlineData("0\r\nX : 1\r\n\r\n")]
     [InlineData("0\r\n X: 1\r\n\r\n")]
     [InlineData("0\r\nX: 1\r\n 2\r\n\r\n")]
-    public void Body_that_breaks_the_grammar_is_refused_however_it_is_cut(string body)
+    public void Malformed_body_is_rejected_for_any_read_size(string body)
     {
-        for (var piece = 1; piece <= body.Length; piece++)
-            Assert.True(Run(body, piece).IsBad);
+        for (var readSize = 1; readSize <= body.Length; readSize++)
+            Assert.True(Run(body, readSize).IsBad);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class ChunkFilterTests
     }
 
     [Fact]
-    public void What_follows_the_body_is_left()
+    public void Bytes_after_the_body_are_not_consumed()
     {
         var filtered = Run("1\r\nx\r\n0\r\n\r\nGET / HTTP/1.1", 100);
         Assert.Equal(new Filtered("1\r\nx\r\n0\r\n\r\n", true, false, 14), filtered);
@@ -71,8 +71,8 @@ public sealed class ChunkFilterTests
     [InlineData("5;a\r\nhello\r\n1\r\n!\r\n0\r\nX: 1\r\n\r\n")]
     public void Decoding_passes_the_content_only(string body)
     {
-        for (var piece = 1; piece <= body.Length; piece++)
-            Assert.Equal(new Filtered("hello!", true, false, 0), Run(body, piece, decodes: true));
+        for (var readSize = 1; readSize <= body.Length; readSize++)
+            Assert.Equal(new Filtered("hello!", true, false, 0), Run(body, readSize, decodes: true));
     }
 
     [Fact]
@@ -94,21 +94,21 @@ public sealed class ChunkFilterTests
         }
     }
 
-    private static Filtered Run(string body, int piece, bool decodes = false)
+    private static Filtered Run(string body, int readSize, bool decodes = false)
     {
         var filter = new ChunkFilter(decodes, new TrailerFields());
         var bytes = Encoding.Latin1.GetBytes(body);
         var passed = new StringBuilder();
         var at = 0;
-        while (at < bytes.Length && !filter.IsOver && !filter.IsBad)
+        while (at < bytes.Length && !filter.IsComplete && !filter.IsMalformed)
         {
-            var room = new byte[ChunkFilter.Headroom + piece];
-            var count = Math.Min(piece, bytes.Length - at);
+            var room = new byte[ChunkFilter.Headroom + readSize];
+            var count = Math.Min(readSize, bytes.Length - at);
             bytes.AsSpan(at, count).CopyTo(room.AsSpan(ChunkFilter.Headroom));
             at += filter.Run(room, ChunkFilter.Headroom, count, out var start, out var length);
             passed.Append(Encoding.Latin1.GetString(room, start, length));
         }
 
-        return new Filtered(passed.ToString(), filter.IsOver, filter.IsBad, bytes.Length - at);
+        return new Filtered(passed.ToString(), filter.IsComplete, filter.IsMalformed, bytes.Length - at);
     }
 }

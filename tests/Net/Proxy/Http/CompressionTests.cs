@@ -6,7 +6,7 @@ using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
-/// <summary>Answers on their way to clients that take gzip or brotli.</summary>
+/// <summary>Tests response compression for clients that accept gzip or brotli.</summary>
 public sealed class CompressionTests
 {
     private static readonly HttpSettings Both = new() { Compression = new CompressionSettings([ContentCoding.Brotli, ContentCoding.Gzip], ["text/"]) };
@@ -15,43 +15,43 @@ public sealed class CompressionTests
 
     [Theory]
     [MemberData(nameof(Codings))]
-    public async Task Answer_is_compressed_as_the_client_likes_it(string accepted, string coding)
+    public async Task Response_uses_the_coding_that_the_client_prefers(string accepted, string coding)
     {
-        // In one piece with its head, in many, and with text that does not shrink.
+        // A body that arrives with its head, one that takes many reads, and one that does not compress.
         var random = new Random(7);
         foreach (var body in new[] { "short", new string('x', 200_000), string.Concat(Enumerable.Range(0, 60_000).Select(_ => (char)random.Next(' ', '~'))) })
         {
-            using var plane = new HttpPlane(Both);
-            var (client, server) = Ask(plane, accepted);
-            var said = OwnThread.Run(() => server.SaysAll($"HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nETag: \"a\"\r\nContent-Length: {body.Length}\r\n\r\n{body}", 0));
+            using var plane = new HttpProxyFixture(Both);
+            var (client, server) = SendRequest(plane, accepted);
+            var sent = DedicatedThread.Run(() => server.TrySendBulk($"HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nETag: \"a\"\r\nContent-Length: {body.Length}\r\n\r\n{body}", 0));
 
-            var answer = client.HearsAll();
+            var response = client.ReceiveToEnd();
 
-            Assert.True(await said);
-            var head = answer[..answer.IndexOf("\r\n\r\n", StringComparison.Ordinal)];
+            Assert.True(await sent);
+            var head = response[..response.IndexOf("\r\n\r\n", StringComparison.Ordinal)];
             Assert.Contains($"\r\nContent-Encoding: {coding}", head);
             Assert.Contains("\r\nETag: W/\"a\"", head);
             Assert.Contains("\r\nVary: Accept-Encoding", head);
             Assert.DoesNotContain("Content-Length", head);
-            Assert.Equal(body, Unpacked(Unchunked(answer[(head.Length + 4)..]), coding));
+            Assert.Equal(body, Decompress(Dechunk(response[(head.Length + 4)..]), coding));
         }
     }
 
     [Fact]
-    public void Part_of_an_answer_reaches_the_client_before_the_next()
+    public void Streamed_response_is_flushed_after_each_chunk()
     {
-        using var plane = new HttpPlane(Both);
-        var (client, server) = Ask(plane, "gzip");
-        server.Say("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\n");
-        var heard = new StringBuilder();
+        using var plane = new HttpProxyFixture(Both);
+        var (client, server) = SendRequest(plane, "gzip");
+        server.SendText("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\n");
+        var received = new StringBuilder();
         var bytes = new byte[4096];
 
-        while (!TextOf(heard.ToString()).StartsWith("first", StringComparison.Ordinal))
-            heard.Append(Encoding.Latin1.GetString(bytes, 0, client.Receive(bytes)));
+        while (!TextOf(received.ToString()).StartsWith("first", StringComparison.Ordinal))
+            received.Append(Encoding.Latin1.GetString(bytes, 0, client.Receive(bytes)));
 
-        server.Say("6\r\nsecond\r\n0\r\n\r\n");
-        heard.Append(client.HearsAll());
-        Assert.Equal("firstsecond", TextOf(heard.ToString()));
+        server.SendText("6\r\nsecond\r\n0\r\n\r\n");
+        received.Append(client.ReceiveToEnd());
+        Assert.Equal("firstsecond", TextOf(received.ToString()));
     }
 
     [Theory]
@@ -63,14 +63,14 @@ public sealed class CompressionTests
     [InlineData("gzip", "200 OK", "Content-Type: text/plain\r\nContent-Encoding: zstd")]
     [InlineData("gzip", "200 OK", "Content-Type: text/plain\r\nCache-Control: public, no-transform")]
     [InlineData("gzip", "200 OK", "Content-Type: text/plain\r\nETag: odd")]
-    public void Answer_that_must_not_be_compressed_passes_as_it_is(string accepted, string status, string fields)
+    public void Response_that_must_not_be_compressed_is_unchanged(string accepted, string status, string fields)
     {
-        using var plane = new HttpPlane(Both);
-        var (client, server) = Ask(plane, accepted);
+        using var plane = new HttpProxyFixture(Both);
+        var (client, server) = SendRequest(plane, accepted);
 
-        server.Say($"HTTP/1.1 {status}\r\n{fields}\r\nContent-Length: 2\r\n\r\nok");
+        server.SendText($"HTTP/1.1 {status}\r\n{fields}\r\nContent-Length: 2\r\n\r\nok");
 
-        Assert.Equal($"HTTP/1.1 {status}\r\n{fields}\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok", client.HearsAll());
+        Assert.Equal($"HTTP/1.1 {status}\r\n{fields}\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok", client.ReceiveToEnd());
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class CompressionTests
 
         foreach (var (text, compressed) in responses)
         {
-            Assert.Equal(text.ToString(), Unpacked(compressed.ToArray(), coding == "gzip" ? "deflate" : coding));
+            Assert.Equal(text.ToString(), Decompress(compressed.ToArray(), coding == "gzip" ? "deflate" : coding));
             Assert.InRange(compressed.Length, 1, text.Length / 4);
         }
     }
@@ -102,14 +102,14 @@ public sealed class CompressionTests
     [InlineData("br")]
     public void Trailers_follow_a_compressed_body(string coding)
     {
-        using var plane = new HttpPlane(Both);
-        var (client, server) = Ask(plane, coding);
+        using var plane = new HttpProxyFixture(Both);
+        var (client, server) = SendRequest(plane, coding);
 
-        server.Say("HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nServer-Timing: db\r\n\r\n");
+        server.SendText("HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nServer-Timing: db\r\n\r\n");
 
-        var response = client.HearsAll();
+        var response = client.ReceiveToEnd();
         Assert.EndsWith("\r\n0\r\nServer-Timing: db\r\n\r\n", response);
-        Assert.Equal("ok", Unpacked(Unchunked(response.Split("\r\n\r\n", 2)[1]), coding));
+        Assert.Equal("ok", Decompress(Dechunk(response.Split("\r\n\r\n", 2)[1]), coding));
     }
 
     [Theory]
@@ -123,12 +123,12 @@ public sealed class CompressionTests
     public void Compression_follows_the_response_rules(string header, string? value, bool isCompressed)
     {
         HttpAction action = value is null ? new HttpAction.DeleteHeader(header) : new HttpAction.SetHeader(header, value);
-        using var plane = new HttpPlane(Both with { ResponseRules = [new HttpRule(null, action)] });
-        var (client, server) = Ask(plane, "gzip");
+        using var plane = new HttpProxyFixture(Both with { ResponseRules = [new HttpRule(null, action)] });
+        var (client, server) = SendRequest(plane, "gzip");
 
-        server.Say("HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nETag: \"a\"\r\nContent-Length: 2\r\n\r\nok");
+        server.SendText("HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nETag: \"a\"\r\nContent-Length: 2\r\n\r\nok");
 
-        var head = client.HearsAll().Split("\r\n\r\n")[0].Split("\r\n");
+        var head = client.ReceiveToEnd().Split("\r\n\r\n")[0].Split("\r\n");
         Assert.Equal(isCompressed, head.Contains("Content-Encoding: gzip"));
         Assert.Equal(value is null ? [] : [$"{header}: {value}"], head.Where(line => line.StartsWith(header, StringComparison.Ordinal)));
     }
@@ -143,19 +143,19 @@ public sealed class CompressionTests
             return compressors.Deflate(text, start, bytes.Length, into, isFirst, isLast);
     }
 
-    private static (Socket Client, Socket Server) Ask(HttpPlane plane, string accepted)
+    private static (Socket Client, Socket Server) SendRequest(HttpProxyFixture plane, string accepted)
     {
         var client = plane.Connect();
-        client.Say($"GET / HTTP/1.1\r\nHost: a\r\nAccept-Encoding: {accepted}\r\nConnection: close\r\n\r\n");
+        client.SendText($"GET / HTTP/1.1\r\nHost: a\r\nAccept-Encoding: {accepted}\r\nConnection: close\r\n\r\n");
         var server = plane.Accept();
-        server.Hears($"GET / HTTP/1.1\r\nHost: a\r\nAccept-Encoding: {accepted}\r\n\r\n");
+        server.Expect($"GET / HTTP/1.1\r\nHost: a\r\nAccept-Encoding: {accepted}\r\n\r\n");
         return (client, server);
     }
 
-    private static string TextOf(string answer) =>
-        answer.IndexOf("\r\n\r\n", StringComparison.Ordinal) is >= 0 and var end ? Unpacked(Unchunked(answer[(end + 4)..]), "gzip") : "";
+    private static string TextOf(string response) =>
+        response.IndexOf("\r\n\r\n", StringComparison.Ordinal) is >= 0 and var end ? Decompress(Dechunk(response[(end + 4)..]), "gzip") : "";
 
-    private static byte[] Unchunked(string body)
+    private static byte[] Dechunk(string body)
     {
         var content = new StringBuilder();
         while (body.IndexOf("\r\n", StringComparison.Ordinal) is > 0 and var end && Convert.ToInt32(body[..end], 16) is > 0 and var length && body.Length >= end + length + 4)
@@ -167,7 +167,7 @@ public sealed class CompressionTests
         return Encoding.Latin1.GetBytes(content.ToString());
     }
 
-    private static string Unpacked(byte[] content, string coding)
+    private static string Decompress(byte[] content, string coding)
     {
         using Stream stream = coding switch
         {

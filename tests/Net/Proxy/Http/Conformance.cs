@@ -1,11 +1,11 @@
 namespace HaActors.Net.Tests.Proxy.Http;
 
-/// <summary>One request, and what the rules of HTTP/1.1 make of it.</summary>
-/// <param name="Rule">The section that decides; 9112 unless it says otherwise.</param>
-/// <param name="Said">What the client sends, of which <see cref="Conformance.Long"/> stands for 20,000 letters.</param>
-/// <param name="Status">What the client gets: 200 if a server answers, else the refusal.</param>
-/// <param name="Heard">What reaches the server, byte by byte; null: as it was said, or nothing when refused.</param>
-/// <param name="Lenient">Why we pass on what HAProxy or nginx refuses; null: they pass it on too.</param>
+/// <summary>A request and how the HTTP/1.1 rules treat it.</summary>
+/// <param name="Rule">The governing section, of RFC 9112 unless stated otherwise.</param>
+/// <param name="Said">The bytes that the client sends; <see cref="Conformance.Long"/> stands for 20,000 characters.</param>
+/// <param name="Status">The status that the client receives: 200 if a server responds, otherwise the error status.</param>
+/// <param name="Heard">The exact bytes that reach the server; null if they are unchanged or the request is rejected.</param>
+/// <param name="Lenient">Why we forward a request that HAProxy or nginx rejects; null if they forward it too.</param>
 public sealed record ConformanceCase(string Rule, string Said, int Status, string? Heard = null, string? Lenient = null)
 {
     public string Text => Said.Replace(Conformance.Long, new string('x', 20_000));
@@ -13,7 +13,7 @@ public sealed record ConformanceCase(string Rule, string Said, int Status, strin
     public override string ToString() => $"{Rule}: {Said.Replace("\r", "\\r").Replace("\n", "\\n").Replace("\0", "\\0")}";
 }
 
-/// <summary>The requests of which a proxy and a server could have two opinions.</summary>
+/// <summary>Requests that a proxy and a server could interpret differently.</summary>
 internal static class Conformance
 {
     public const string Long = "{long}";
@@ -91,7 +91,7 @@ internal static class Conformance
         new("RFC 9110 5.5", "GET / HTTP/1.1\r\nHost: a\r\nX: \u00e9 \t y\r\n\r\n", 200),
         new("RFC 9110 5.1", "GET / HTTP/1.1\r\nHost: a\r\nX_Y: 1\r\nX_y:\r\n\r\n", 200),
 
-        // What is for this hop only: section 9.3 and RFC 9110 7.6.1.
+        // Hop-by-hop fields: section 9.3 and RFC 9110 7.6.1.
         new("RFC 9110 7.6.1", "GET / HTTP/1.1\r\nHost: a\r\nConnection: x, host\r\nX: 1\r\nKeep-Alive: 3\r\nProxy-Connection: a\r\nTE: trailers\r\n\r\n", 200,
             "GET / HTTP/1.1\r\nHost: a\r\n\r\n"),
         new("RFC 9110 7.8", "GET / HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\n\r\n", 200, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"),

@@ -1,53 +1,54 @@
 using System.Net.Sockets;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.Http.HttpPlane;
+using static HaActors.Net.Tests.Proxy.Http.HttpProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
-/// <summary>The table of <see cref="Conformance"/>, and what else may not pass: whatever is ambiguous reaches no server.</summary>
+/// <summary>Runs the <see cref="Conformance"/> table and further cases. No ambiguous request may reach a server.</summary>
 public sealed class ConformanceTests
 {
     public static TheoryData<ConformanceCase> Cases => [.. Conformance.All];
 
     [Theory]
     [MemberData(nameof(Cases), DisableDiscoveryEnumeration = true)]
-    public void Request_is_refused_or_passed_on_in_one_form(ConformanceCase row)
+    public void Request_is_rejected_or_forwarded_normalized(ConformanceCase row)
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
-        client.Say(row.Text);
+        client.SendText(row.Text);
         if (row.Status == 200)
         {
             using var server = plane.Accept();
-            server.Hears(row.Heard ?? row.Text);
-            server.Say(Ok);
-            client.Hears("HTTP/1.1 200 OK\r\n");
-            // What was not understood would come now, as the beginning of a second request.
+            server.Expect(row.Heard ?? row.Text);
+            server.SendText(Ok);
+            client.Expect("HTTP/1.1 200 OK\r\n");
+            // Any misparsed bytes would arrive now, as the start of a second request.
             client.Shutdown(SocketShutdown.Send);
-            client.HearsAll();
+            client.ReceiveToEnd();
             Assert.Equal(0, server.Available);
             return;
         }
 
-        Assert.StartsWith($"HTTP/1.1 {row.Status} ", client.HearsAll());
+        Assert.StartsWith($"HTTP/1.1 {row.Status} ", client.ReceiveToEnd());
         Assert.False(plane.Listeners[0].Poll(0, SelectMode.SelectRead), "a server was connected to");
         client.Dispose();
-        plane.EndsWith(SessionOutcome.BadRequest);
+        plane.AssertOutcome(SessionOutcome.BadRequest);
     }
 
-    // The bodies of the table come with their heads; here the server has the head, and half of a body, before the rest turns out to be bad.
+    // The bodies in the table arrive with their heads. Here the server already has the head and half of the body when the rest turns out to
+    // be malformed.
     [Theory]
     [InlineData("3;\nabc\r\n0\r\n\r\n")]
     [InlineData("0\r\nX : 1\r\n\r\n")]
     [InlineData("3\r\nabcX0\r\n\r\n")]
-    public void Body_that_turns_bad_never_ends_at_the_server(string rest)
+    public void Body_that_becomes_malformed_never_completes_at_the_server(string rest)
     {
         const string begin = "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n";
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Ask(begin);
-        client.Say(rest);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.StartRequest(begin);
+        client.SendText(rest);
 
-        Assert.StartsWith("HTTP/1.1 400 ", client.HearsAll());
+        Assert.StartsWith("HTTP/1.1 400 ", client.ReceiveToEnd());
         var more = "";
         var one = new byte[1];
         try
@@ -67,32 +68,32 @@ public sealed class ConformanceTests
     [InlineData("X: 1\r\n\r\n")]
     [InlineData("0\r\n\r\n")]
     [InlineData("GET / HTTP/1.1\r\nHost : a\r\n\r\n")]
-    public void Garbage_behind_a_request_is_refused_after_its_answer(string garbage)
+    public void Garbage_after_a_request_is_rejected_after_the_response(string garbage)
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
         const string post = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\nabc";
-        client.Say(post + garbage);
+        client.SendText(post + garbage);
         using var server = plane.Accept();
-        server.Hears(post);
-        server.Say(Ok);
+        server.Expect(post);
+        server.SendText(Ok);
 
-        client.Hears(Ok);
-        Assert.StartsWith("HTTP/1.1 400 ", client.HearsAll());
+        client.Expect(Ok);
+        Assert.StartsWith("HTTP/1.1 400 ", client.ReceiveToEnd());
         Assert.Equal(0, server.Available);
     }
 
     [Fact]
-    public void Refusal_behind_a_head_request_has_its_page()
+    public void Error_response_after_a_HEAD_request_has_a_body()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
-        client.Say("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n");
+        client.SendText("HEAD / HTTP/1.1\r\nHost: a\r\n\r\n");
         using var server = plane.Accept();
-        server.Say("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n");
-        client.Hears("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n");
+        server.SendText("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n");
+        client.Expect("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n");
 
-        client.Say("nonsense\r\n\r\n");
-        Assert.EndsWith("<h1>400 Bad Request</h1>\n", client.HearsAll());
+        client.SendText("nonsense\r\n\r\n");
+        Assert.EndsWith("<h1>400 Bad Request</h1>\n", client.ReceiveToEnd());
     }
 }

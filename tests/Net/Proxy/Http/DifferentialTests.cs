@@ -2,11 +2,13 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
-/// <summary>The requests that we pass on, at the real HAProxy and nginx: what one of them refuses needs a reason in the table.</summary>
+/// <summary>
+/// Sends the requests that we forward to real HAProxy and nginx. Any request that one of them rejects needs a reason in the table.
+/// </summary>
 public sealed class DifferentialTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("haactors-diff-");
@@ -20,7 +22,7 @@ public sealed class DifferentialTests : IDisposable
     }
 
     [SkippableFact]
-    public void Nothing_passes_without_a_reason_that_haproxy_refuses()
+    public void Requests_that_haproxy_rejects_are_forwarded_only_with_a_stated_reason()
     {
         var endpoint = FreePort();
         Start("/usr/sbin/haproxy", "haproxy", endpoint, "-db", "-f", Write("haproxy.cfg", $"""
@@ -40,7 +42,7 @@ public sealed class DifferentialTests : IDisposable
     }
 
     [SkippableFact]
-    public void Nothing_passes_without_a_reason_that_nginx_refuses()
+    public void Requests_that_nginx_rejects_are_forwarded_only_with_a_stated_reason()
     {
         var endpoint = FreePort();
         var folders = string.Concat(new[] { "client_body", "proxy", "fastcgi", "uwsgi", "scgi" }.Select(each => $"{each}_temp_path {_folder}/{each};"));
@@ -58,24 +60,24 @@ public sealed class DifferentialTests : IDisposable
 
     private void Compare(IPEndPoint proxy)
     {
-        _ = OwnThread.Run(Serve);
+        _ = DedicatedThread.Run(Serve);
         string[] refused = [.. Conformance.All.Where(row => row is { Status: 200, Lenient: null } && !IsServed(proxy, row.Text)).Select(row => row.ToString())];
         Assert.Empty(refused);
-        // Otherwise all would be refused, or nothing was asked.
-        Assert.True(IsServed(proxy, HttpPlane.Get));
+        // Sanity check: the proxy accepts a valid request and rejects an invalid one.
+        Assert.True(IsServed(proxy, HttpProxyFixture.Get));
         Assert.False(IsServed(proxy, "GET / HTTP/1.1\r\nHost: a\r\nX: 1\rY: 2\r\n\r\n"));
     }
 
     private static bool IsServed(IPEndPoint proxy, string request)
     {
-        using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)Patience.TotalMilliseconds };
+        using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)TestTimeout.TotalMilliseconds };
         client.Connect(proxy);
-        client.Say(request);
-        var answer = new byte[12];
+        client.SendText(request);
+        var response = new byte[12];
         var got = 0;
-        while (got < answer.Length && client.Receive(answer, got, answer.Length - got, SocketFlags.None) is var more and > 0)
+        while (got < response.Length && client.Receive(response, got, response.Length - got, SocketFlags.None) is var more and > 0)
             got += more;
-        return Encoding.ASCII.GetString(answer).EndsWith(" 200");
+        return Encoding.ASCII.GetString(response).EndsWith(" 200");
     }
 
     private void Serve()
@@ -85,7 +87,7 @@ public sealed class DifferentialTests : IDisposable
             while (true)
             {
                 var socket = _server.Accept();
-                _ = OwnThread.Run(() => Answer(socket));
+                _ = DedicatedThread.Run(() => Respond(socket));
             }
         }
         catch (SocketException)
@@ -94,29 +96,29 @@ public sealed class DifferentialTests : IDisposable
         }
     }
 
-    // Whatever comes is answered once its head is there.
-    private static void Answer(Socket socket)
+    // Responds to any request as soon as its head is complete.
+    private static void Respond(Socket socket)
     {
         using (socket)
         {
             try
             {
-                socket.ReceiveTimeout = (int)Patience.TotalMilliseconds;
+                socket.ReceiveTimeout = (int)TestTimeout.TotalMilliseconds;
                 var head = "";
                 var bytes = new byte[64 * 1024];
                 while (!head.Contains("\r\n\r\n") && socket.Receive(bytes) is var got and > 0)
                     head += Encoding.Latin1.GetString(bytes, 0, got);
                 if (head.Length == 0)
                     return;
-                socket.Say("HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok");
-                // A reset could overtake the answer.
+                socket.SendText("HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok");
+                // A reset could overtake the response.
                 while (socket.Receive(bytes) > 0)
                 {
                 }
             }
             catch (SocketException)
             {
-                // The proxy has broken off.
+                // The proxy aborted the connection.
             }
         }
     }
@@ -132,7 +134,7 @@ public sealed class DifferentialTests : IDisposable
     {
         Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
         _proxy = Process.Start(program, arguments);
-        Until(() => Listens(endpoint), $"{program} to listen");
+        WaitUntil(() => Listens(endpoint), $"{program} to listen");
     }
 
     private static bool Listens(IPEndPoint endpoint)

@@ -1,168 +1,169 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.Http.HttpPlane;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.Http.HttpProxyFixture;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
-/// <summary>Ends that never stop talking get their turns, and the others of their loop theirs.</summary>
+/// <summary>A peer that never stops sending must share its event loop fairly with other sessions.</summary>
 public sealed class FloodTests
 {
     private const string Refusal = "HTTP/1.1 413 Too Large\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
 
-    private const string RefusalHeard = "HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+    private const string ForwardedRefusal = "HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
 
     private const string OkAndClose = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok";
 
     private const string Upload = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 100000000000\r\n\r\n";
 
-    // To HTTP/1.0 they are not passed on, so that nothing but taking turns holds them up.
+    // Interim responses are not forwarded to an HTTP/1.0 client, so only fair scheduling limits them.
     [Fact]
-    public async Task Interim_answers_without_end_hold_up_nobody_and_end_on_an_operators_word()
+    public async Task Endless_interim_responses_block_no_other_session_and_can_be_killed()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         var client = plane.Connect();
-        client.Say("GET / HTTP/1.0\r\nHost: a\r\n\r\n");
+        client.SendText("GET / HTTP/1.0\r\nHost: a\r\n\r\n");
         var endless = plane.Accept();
-        endless.Hears("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-        var flood = OwnThread.Run(() => endless.SaysAll("", long.MaxValue, string.Concat(Enumerable.Repeat("HTTP/1.1 103 Early\r\n\r\n", 1000))));
+        endless.Expect("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+        var flood = DedicatedThread.Run(() => endless.TrySendBulk("", long.MaxValue, string.Concat(Enumerable.Repeat("HTTP/1.1 103 Early\r\n\r\n", 1000))));
 
-        OthersAreServed(plane);
+        AssertOthersAreServed(plane);
         Assert.False(flood.IsCompleted);
         Assert.Equal(1, plane.Plane.KillSessions(new SessionFilter(Id: plane.Plane.Sessions(new SessionFilter(), 10).Single(each => each.Phase == SessionPhase.Answer).Id)));
         Assert.False(await flood);
-        client.HearsAReset();
-        Assert.Contains(" KH-- ", plane.Line());
+        client.ExpectReset();
+        Assert.Contains(" KH-- ", plane.NextLogLine());
     }
 
     [Fact]
-    public async Task Early_answer_reaches_a_client_that_is_still_sending()
+    public async Task Early_response_reaches_a_client_that_is_still_sending()
     {
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Ask(Upload);
-        var sending = OwnThread.Run(() => client.SaysAll("", long.MaxValue));
-        server.Say(Refusal);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.StartRequest(Upload);
+        var sending = DedicatedThread.Run(() => client.TrySendBulk("", long.MaxValue));
+        server.SendText(Refusal);
         server.Shutdown(SocketShutdown.Send);
 
-        client.Hears(RefusalHeard);
-        client.HearsTheEnd();
+        client.Expect(ForwardedRefusal);
+        client.ExpectEof();
         client.Dispose();
         Assert.False(await sending);
-        Assert.Matches(@" 413 \d+ - - ---- ", plane.Line());
+        Assert.Matches(@" 413 \d+ - - ---- ", plane.NextLogLine());
     }
 
-    // RFC 9112 section 9.6: what an answered client still says is read, so that no RST overtakes the answer; for a while, and in turns.
+    // RFC 9112 section 9.6: the proxy keeps reading after the response so that no RST overtakes it. It does so for a limited time and
+    // yields to other sessions.
     [Fact]
-    public async Task Client_that_sends_on_behind_its_answer_takes_turns_and_meets_a_limit()
+    public async Task Client_that_keeps_sending_after_the_response_blocks_no_others_and_is_closed()
     {
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Ask(Upload);
-        server.Say(Refusal);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.StartRequest(Upload);
+        server.SendText(Refusal);
         server.Shutdown(SocketShutdown.Send);
-        client.Hears(RefusalHeard);
-        var flood = OwnThread.Run(() => client.SaysAll("", long.MaxValue));
-        Until(() => plane.Plane.Sessions(new SessionFilter(), 10).Any(each => each.Phase == SessionPhase.Last), "the client to linger");
+        client.Expect(ForwardedRefusal);
+        var flood = DedicatedThread.Run(() => client.TrySendBulk("", long.MaxValue));
+        WaitUntil(() => plane.Plane.Sessions(new SessionFilter(), 10).Any(each => each.Phase == SessionPhase.Last), "the client to linger");
 
-        OthersAreServed(plane);
+        AssertOthersAreServed(plane);
         Assert.False(await flood);
-        Until(() => plane.Www.Sessions == 0, "the end of all");
+        WaitUntil(() => plane.Www.Sessions == 0, "the end of all");
     }
 
     [Fact]
-    public void Server_that_answers_early_still_gets_all_of_the_request()
+    public void Server_that_responds_early_still_gets_the_whole_request()
     {
         const string head = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 100000\r\n\r\n";
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Ask(head);
-        server.Say("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nha");
-        client.Hears("HTTP/1.1 200 OK\r\nContent-Length: 4\r\nConnection: close\r\n\r\nha");
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.StartRequest(head);
+        server.SendText("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nha");
+        client.Expect("HTTP/1.1 200 OK\r\nContent-Length: 4\r\nConnection: close\r\n\r\nha");
         string body = new('x', 100_000);
-        client.Say(body);
-        server.Hears(body);
-        server.Say("lf");
+        client.SendText(body);
+        server.Expect(body);
+        server.SendText("lf");
 
-        Assert.Equal("lf", client.HearsAll());
-        Assert.Matches(" app/s1 .* 200 .* ---- ", plane.Line());
+        Assert.Equal("lf", client.ReceiveToEnd());
+        Assert.Matches(" app/s1 .* 200 .* ---- ", plane.NextLogLine());
     }
 
     [Fact]
-    public void Upload_goes_on_to_the_server_behind_a_complete_answer()
+    public void Upload_continues_after_a_complete_response()
     {
         const string head = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 100000\r\n\r\nx";
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Ask(head);
-        server.Say(Ok);
-        client.Hears(OkAndClose);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.StartRequest(head);
+        server.SendText(Ok);
+        client.Expect(OkAndClose);
         string rest = new('x', 99_999);
-        client.Say(rest);
+        client.SendText(rest);
 
-        server.Hears(rest);
-        client.HearsTheEnd();
-        Assert.Matches(" app/s1 .* 200 .* ---- ", plane.Line());
+        server.Expect(rest);
+        client.ExpectEof();
+        Assert.Matches(" app/s1 .* 200 .* ---- ", plane.NextLogLine());
     }
 
-    // It was asked to say first whether it wants the body, and has said no (RFC 9110 section 10.1.1).
+    // The client asked whether the server wants the body, and the server declined (RFC 9110 section 10.1.1).
     [Fact]
-    public void Upload_that_waited_for_100_and_got_another_answer_is_not_waited_for()
+    public void Body_is_not_awaited_after_a_final_response_to_expect_100()
     {
         const string head = "POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 100000\r\n\r\n";
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Ask(head);
-        server.Say(Ok);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.StartRequest(head);
+        server.SendText(Ok);
 
-        Assert.Equal(OkAndClose, client.HearsAll());
-        Assert.Matches(" app/s1 .* 200 .* ---- ", plane.Line());
+        Assert.Equal(OkAndClose, client.ReceiveToEnd());
+        Assert.Matches(" app/s1 .* 200 .* ---- ", plane.NextLogLine());
     }
 
     [Theory]
     [InlineData(true, SessionOutcome.ClientTimeout, "cD")]
     [InlineData(false, SessionOutcome.ServerTimeout, "sD")]
-    public async Task Upload_that_stalls_behind_its_answer_ends_at_the_limit_of_who_holds_it_up(bool client, SessionOutcome outcome, string code)
+    public async Task Upload_stalled_after_the_response_ends_at_the_timeout_of_the_stalled_side(bool client, SessionOutcome outcome, string code)
     {
         var limit = TimeSpan.FromSeconds(1);
-        using var plane = new HttpPlane(timeouts: new TrafficTimeouts(Patience, client ? limit : Patience, client ? Patience : limit));
-        (var uploading, var server) = plane.Ask(Upload + "x");
-        server.Say(Ok);
-        uploading.Hears(OkAndClose);
-        var sending = client ? Task.FromResult(false) : OwnThread.Run(() => uploading.SaysAll("", long.MaxValue));
+        using var plane = new HttpProxyFixture(timeouts: new TrafficTimeouts(TestTimeout, client ? limit : TestTimeout, client ? TestTimeout : limit));
+        (var uploading, var server) = plane.StartRequest(Upload + "x");
+        server.SendText(Ok);
+        uploading.Expect(OkAndClose);
+        var sending = client ? Task.FromResult(false) : DedicatedThread.Run(() => uploading.TrySendBulk("", long.MaxValue));
 
-        Assert.Contains($" - - {code}-- ", plane.Line());
-        uploading.HearsTheEnd();
+        Assert.Contains($" - - {code}-- ", plane.NextLogLine());
+        uploading.ExpectEof();
         uploading.Dispose();
         Assert.False(await sending);
-        plane.EndsWith(outcome);
+        plane.AssertOutcome(outcome);
     }
 
     [Fact]
-    public async Task Tunnel_to_a_server_that_has_said_all_and_takes_nothing_ends_at_its_limit()
+    public async Task Tunnel_to_a_half_closed_server_that_stops_reading_times_out()
     {
         const string accepted = "HTTP/1.1 101 Switching\r\nUpgrade: x\r\nConnection: upgrade\r\n\r\n";
-        using var plane = new HttpPlane(timeouts: new TrafficTimeouts(Patience, Patience, TimeSpan.FromSeconds(1)));
-        (var client, var server) = plane.Ask("GET / HTTP/1.1\r\nHost: a\r\nUpgrade: x\r\nConnection: upgrade\r\n\r\n");
-        server.Say(accepted);
-        client.Hears(accepted);
+        using var plane = new HttpProxyFixture(timeouts: new TrafficTimeouts(TestTimeout, TestTimeout, TimeSpan.FromSeconds(1)));
+        (var client, var server) = plane.StartRequest("GET / HTTP/1.1\r\nHost: a\r\nUpgrade: x\r\nConnection: upgrade\r\n\r\n");
+        server.SendText(accepted);
+        client.Expect(accepted);
         server.Shutdown(SocketShutdown.Send);
-        client.HearsTheEnd();
+        client.ExpectEof();
 
-        var sending = OwnThread.Run(() => client.SaysAll("", long.MaxValue));
-        plane.EndsWith(SessionOutcome.ServerTimeout, "sD");
+        var sending = DedicatedThread.Run(() => client.TrySendBulk("", long.MaxValue));
+        plane.AssertOutcome(SessionOutcome.ServerTimeout, "sD");
         Assert.False(await sending);
     }
 
-    private static void OthersAreServed(HttpPlane plane)
+    private static void AssertOthersAreServed(HttpProxyFixture plane)
     {
         using var client = plane.Connect();
-        client.Say(Get);
+        client.SendText(Get);
         using var server = plane.Accept();
         for (var i = 0; i < 20; i++)
         {
             if (i > 0)
-                client.Say(Get);
-            server.Hears(Get);
-            server.Say(Ok);
-            client.Hears(Ok);
-            while (!plane.Line().EndsWith("\"GET / HTTP/1.1\"", StringComparison.Ordinal))
+                client.SendText(Get);
+            server.Expect(Get);
+            server.SendText(Ok);
+            client.Expect(Ok);
+            while (!plane.NextLogLine().EndsWith("\"GET / HTTP/1.1\"", StringComparison.Ordinal))
             {
             }
         }

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.Http.HttpPlane;
+using static HaActors.Net.Tests.Proxy.Http.HttpProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
@@ -62,14 +62,14 @@ public sealed class HttpRuleTests
 
     [Theory]
     [MemberData(nameof(Conditions), DisableDiscoveryEnumeration = true)]
-    public void Condition_holds_or_not(HttpCondition condition, string request, bool holds)
+    public void Condition_matches_the_expected_requests(HttpCondition condition, string request, bool holds)
     {
-        using var plane = new HttpPlane(With(new HttpRule(condition, Hit)));
+        using var plane = new HttpProxyFixture(With(new HttpRule(condition, Hit)));
         using var client = plane.Connect();
-        client.Say(request);
+        client.SendText(request);
         if (holds)
         {
-            client.Hears("HTTP/1.1 200 OK\r\nContent-Length: 3\r\nContent-Type: text/plain\r\n\r\nhit");
+            client.Expect("HTTP/1.1 200 OK\r\nContent-Length: 3\r\nContent-Type: text/plain\r\n\r\nhit");
         }
         else
         {
@@ -78,29 +78,29 @@ public sealed class HttpRuleTests
     }
 
     [Fact]
-    public void Answer_of_a_rule_has_its_headers()
+    public void Return_rule_sends_its_headers()
     {
-        using var plane = new HttpPlane(With(new HttpRule(null, new HttpAction.Return(204, "text/plain", "") { Fields = "Allow: GET\r\n" })));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.Return(204, "text/plain", "") { Fields = "Allow: GET\r\n" })));
         using var client = plane.Connect();
-        client.Say(Get);
-        client.Hears("HTTP/1.1 204 No Content\r\nAllow: GET\r\n\r\n");
-        client.Say(Get);
-        client.Hears("HTTP/1.1 204 No Content\r\n");
+        client.SendText(Get);
+        client.Expect("HTTP/1.1 204 No Content\r\nAllow: GET\r\n\r\n");
+        client.SendText(Get);
+        client.Expect("HTTP/1.1 204 No Content\r\n");
     }
 
     [Fact]
-    public void Empty_page_for_an_error_ends_the_connection_without_a_word()
+    public void Empty_error_page_closes_the_connection_without_a_response()
     {
-        using var plane = new HttpPlane(With(new HttpRule(null, new HttpAction.Deny(403))) with { ErrorFiles = ImmutableDictionary<int, ImmutableArray<byte>>.Empty.Add(403, []) });
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.Deny(403))) with { ErrorFiles = ImmutableDictionary<int, ImmutableArray<byte>>.Empty.Add(403, []) });
         using var client = plane.Connect();
-        client.Say(Get);
+        client.SendText(Get);
         Assert.Equal(0, client.Receive(new byte[1]));
     }
 
     [Fact]
-    public void Backend_follows_from_the_first_rule_that_names_one()
+    public void First_matching_use_backend_rule_wins()
     {
-        using var plane = new HttpPlane(With(
+        using var plane = new HttpProxyFixture(With(
             new HttpRule(Path(HttpMatch.Begin, "/api"), new HttpAction.UseBackend("api")),
             new HttpRule(null, new HttpAction.UseBackend("rest"))));
         using var api = new Socket(SocketType.Stream, ProtocolType.Tcp);
@@ -108,14 +108,14 @@ public sealed class HttpRuleTests
         api.Listen();
         plane.Plane.ReplacePool(new ServerPool("api", BalanceAlgorithm.RoundRobin, [new PoolServer("s", (IPEndPoint)api.LocalEndPoint!, 1)]));
         using var client = plane.Connect();
-        client.Say("GET /api HTTP/1.1\r\nHost: a\r\n\r\n");
-        using var server = LoopbackPlane.Accept(api);
-        server.Hears("GET /api HTTP/1.1\r\nHost: a\r\n\r\n");
-        server.Say(Ok);
-        client.Hears(Ok);
+        client.SendText("GET /api HTTP/1.1\r\nHost: a\r\n\r\n");
+        using var server = ProxyFixture.Accept(api);
+        server.Expect("GET /api HTTP/1.1\r\nHost: a\r\n\r\n");
+        server.SendText(Ok);
+        client.Expect(Ok);
 
-        client.Say(Get);
-        Assert.StartsWith("HTTP/1.1 503 ", client.HearsAll());
+        client.SendText(Get);
+        Assert.StartsWith("HTTP/1.1 503 ", client.ReceiveToEnd());
     }
 
     [Theory]
@@ -126,54 +126,54 @@ public sealed class HttpRuleTests
     [InlineData("GET / HTTP/1.1\r\nHost: h\r\nUser-Agent: A (B, like C)\r\n\r\n", "/%[hdr(User-Agent)]", "/A (B, like C)")]
     [InlineData("GET http://b/x HTTP/1.1\r\nHost: h\r\n\r\n", "//%[host]", "//b")]
     [InlineData("GET http://b/x HTTP/1.1\r\nHost: h\r\n\r\n", "//%[hdr(host)]", "//b")]
-    public void Redirect_says_where_to(string request, string format, string location)
+    public void Redirect_formats_the_location(string request, string format, string location)
     {
-        using var plane = new HttpPlane(With(new HttpRule(null, new HttpAction.Redirect(301, format))));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.Redirect(301, format))));
         using var client = plane.Connect();
         for (var i = 0; i < 2; i++)
         {
-            client.Say(request);
-            client.Hears($"HTTP/1.1 301 Moved Permanently\r\nContent-Length: 0\r\nLocation: {location}\r\n\r\n");
+            client.SendText(request);
+            client.Expect($"HTTP/1.1 301 Moved Permanently\r\nContent-Length: 0\r\nLocation: {location}\r\n\r\n");
         }
     }
 
     [Fact]
     public void Denied_request_gets_the_error_page()
     {
-        using var plane = new HttpPlane(With(new HttpRule(null, new HttpAction.Deny(403))) with
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.Deny(403))) with
         {
             ErrorFiles = ImmutableDictionary<int, ImmutableArray<byte>>.Empty.Add(403, [.. "HTTP/1.1 403 Go away\r\nContent-Length: 0\r\n\r\n"u8]),
         });
         using var client = plane.Connect();
-        client.Say(Get);
-        Assert.Equal("HTTP/1.1 403 Go away\r\nContent-Length: 0\r\n\r\n", client.HearsAll());
+        client.SendText(Get);
+        Assert.Equal("HTTP/1.1 403 Go away\r\nContent-Length: 0\r\n\r\n", client.ReceiveToEnd());
         client.Dispose();
-        plane.EndsWith(SessionOutcome.BadRequest);
+        plane.AssertOutcome(SessionOutcome.BadRequest);
     }
 
     [Fact]
-    public void Own_answers_keep_pipelined_requests_with_bodies_in_step()
+    public void Local_responses_skip_the_bodies_of_pipelined_requests()
     {
-        using var plane = new HttpPlane(With(new HttpRule(Path(HttpMatch.Exact, "/own"), Hit)));
+        using var plane = new HttpProxyFixture(With(new HttpRule(Path(HttpMatch.Exact, "/own"), Hit)));
         using var client = plane.Connect();
-        client.Say("POST /own HTTP/1.1\r\nHost: a\r\nContent-Length: 14\r\n\r\nGET /x HTTP/1." + "HEAD /own HTTP/1.1\r\nHost: a\r\n\r\n" + Get);
-        client.Hears("HTTP/1.1 200 OK\r\nContent-Length: 3\r\nContent-Type: text/plain\r\n\r\nhit");
-        client.Hears("HTTP/1.1 200 OK\r\nContent-Length: 3\r\nContent-Type: text/plain\r\n\r\n");
+        client.SendText("POST /own HTTP/1.1\r\nHost: a\r\nContent-Length: 14\r\n\r\nGET /x HTTP/1." + "HEAD /own HTTP/1.1\r\nHost: a\r\n\r\n" + Get);
+        client.Expect("HTTP/1.1 200 OK\r\nContent-Length: 3\r\nContent-Type: text/plain\r\n\r\nhit");
+        client.Expect("HTTP/1.1 200 OK\r\nContent-Length: 3\r\nContent-Type: text/plain\r\n\r\n");
         using var server = plane.Accept();
-        server.Hears(Get);
+        server.Expect(Get);
     }
 
     [Fact]
     public void Path_is_set_and_the_query_stays()
     {
-        using var plane = new HttpPlane(With(new HttpRule(null, new HttpAction.SetPath("/new%[path]"))));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.SetPath("/new%[path]"))));
         using var client = plane.Connect();
-        client.Say("GET /set?q HTTP/1.1\r\nHost: a\r\n\r\n");
+        client.SendText("GET /set?q HTTP/1.1\r\nHost: a\r\n\r\n");
         using var server = plane.Accept();
-        server.Hears("GET /new/set?q HTTP/1.1\r\nHost: a\r\n\r\n");
+        server.Expect("GET /new/set?q HTTP/1.1\r\nHost: a\r\n\r\n");
     }
 
-    // What HAProxy 2.6 makes of the same rule and request.
+    // The expected values come from HAProxy 2.6, with the same rule and request.
     [Theory]
     [InlineData("/api/(.*)", @"/\1", "/api/1/2?q=/api/", "/1/2?q=/api/")]
     [InlineData("/api/(.*)", @"/\1", "/x/api/3", "/3")]
@@ -184,80 +184,80 @@ public sealed class HttpRuleTests
     [InlineData("^/([^/]*)/(.*)$", @"/%[method]/\2/\1", "/a/b/c", "/GET/b/c/a")]
     public void Path_that_matches_is_replaced_as_a_whole(string regex, string with, string target, string server)
     {
-        using var plane = new HttpPlane(With(new HttpRule(null, new HttpAction.ReplacePath(regex, with))));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.ReplacePath(regex, with))));
         using var client = plane.Connect();
-        client.Say($"GET {target} HTTP/1.1\r\nHost: a\r\n\r\n");
+        client.SendText($"GET {target} HTTP/1.1\r\nHost: a\r\n\r\n");
         using var accepted = plane.Accept();
-        accepted.Hears($"GET {server} HTTP/1.1\r\nHost: a\r\n\r\n");
+        accepted.Expect($"GET {server} HTTP/1.1\r\nHost: a\r\n\r\n");
     }
 
     [Fact]
     public void Path_from_a_header_cannot_split_the_request()
     {
-        using var plane = new HttpPlane(With(new HttpRule(null, new HttpAction.SetPath("/%[hdr(X)]"))));
+        using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.SetPath("/%[hdr(X)]"))));
         using var client = plane.Connect();
-        client.Say("GET / HTTP/1.1\r\nHost: a\r\nX: a HTTP/1.1 b\r\n\r\n");
-        Assert.StartsWith("HTTP/1.1 500 ", client.HearsAll());
+        client.SendText("GET / HTTP/1.1\r\nHost: a\r\nX: a HTTP/1.1 b\r\n\r\n");
+        Assert.StartsWith("HTTP/1.1 500 ", client.ReceiveToEnd());
     }
 
     [Fact]
-    public void Monitor_uri_says_whether_there_are_servers()
+    public void Monitor_uri_fails_without_servers()
     {
-        using var plane = new HttpPlane(new HttpSettings { MonitorUri = "/alive", MonitorFail = new HttpCondition.ServersBelow("app", 1) });
+        using var plane = new HttpProxyFixture(new HttpSettings { MonitorUri = "/alive", MonitorFail = new HttpCondition.ServersBelow("app", 1) });
         using var client = plane.Connect();
-        client.Say("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
-        client.Hears("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nCache-Control: no-cache\r\n\r\n");
+        client.SendText("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
+        client.Expect("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nCache-Control: no-cache\r\n\r\n");
         plane.Plane.ReplacePool(new ServerPool("app", BalanceAlgorithm.RoundRobin, []));
         plane.Plane.OnEveryLoop((_, _) => { });
-        client.Say("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
-        Assert.StartsWith("HTTP/1.1 503 ", client.HearsAll());
+        client.SendText("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
+        Assert.StartsWith("HTTP/1.1 503 ", client.ReceiveToEnd());
     }
 
     [Fact]
-    public void Monitor_uri_says_whether_the_node_is_on_its_way_out()
+    public void Monitor_uri_fails_while_the_node_is_stopping()
     {
-        using var plane = new HttpPlane(new HttpSettings { MonitorUri = "/alive", MonitorFail = new HttpCondition.Stopping() });
+        using var plane = new HttpProxyFixture(new HttpSettings { MonitorUri = "/alive", MonitorFail = new HttpCondition.Stopping() });
         using var client = plane.Connect();
         plane.SetStopping(true);
         plane.SetStopping(false);
-        client.Say("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
-        client.Hears("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nCache-Control: no-cache\r\n\r\n");
+        client.SendText("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
+        client.Expect("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nCache-Control: no-cache\r\n\r\n");
         plane.SetStopping(true);
-        client.Say("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
-        Assert.StartsWith("HTTP/1.1 503 ", client.HearsAll());
+        client.SendText("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
+        Assert.StartsWith("HTTP/1.1 503 ", client.ReceiveToEnd());
     }
 
     [Fact]
     public void Cookie_brings_the_client_back_to_its_server()
     {
         var pool = new HttpPoolSettings { Cookie = new CookieSettings("SRV") { Indirect = true, NoCache = true, HttpOnly = true, SameSite = CookieSameSite.Lax } };
-        using var plane = new HttpPlane(pool: pool, servers: 2);
+        using var plane = new HttpProxyFixture(pool: pool, servers: 2);
         using var client = plane.Connect();
-        client.Say(Get);
+        client.SendText(Get);
         using var first = AcceptAny(plane, out var name);
-        first.Hears(Get);
-        first.Say("HTTP/1.1 200 OK\r\nSet-Cookie: SRV=mine\r\nContent-Length: 0\r\n\r\n");
-        client.Hears($"HTTP/1.1 200 OK\r\nContent-Length: 0\r\nSet-Cookie: SRV={name}; path=/; HttpOnly; SameSite=Lax\r\nCache-Control: private\r\n\r\n");
+        first.Expect(Get);
+        first.SendText("HTTP/1.1 200 OK\r\nSet-Cookie: SRV=mine\r\nContent-Length: 0\r\n\r\n");
+        client.Expect($"HTTP/1.1 200 OK\r\nContent-Length: 0\r\nSet-Cookie: SRV={name}; path=/; HttpOnly; SameSite=Lax\r\nCache-Control: private\r\n\r\n");
 
         for (var i = 0; i < 4; i++)
         {
-            client.Say($"GET / HTTP/1.1\r\nHost: a\r\nCookie: a=b; SRV={name};c=d\r\nX: 1\r\n\r\n");
-            first.Hears("GET / HTTP/1.1\r\nCookie: a=b; c=d\r\nHost: a\r\nX: 1\r\n\r\n");
-            first.Say(Ok);
-            client.Hears(Ok);
+            client.SendText($"GET / HTTP/1.1\r\nHost: a\r\nCookie: a=b; SRV={name};c=d\r\nX: 1\r\n\r\n");
+            first.Expect("GET / HTTP/1.1\r\nCookie: a=b; c=d\r\nHost: a\r\nX: 1\r\n\r\n");
+            first.SendText(Ok);
+            client.Expect(Ok);
         }
     }
 
     [Fact]
     public void Cookie_of_a_server_that_is_gone_is_replaced()
     {
-        using var plane = new HttpPlane(pool: new HttpPoolSettings { Cookie = new CookieSettings("SRV") });
+        using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { Cookie = new CookieSettings("SRV") });
         using var client = plane.Connect();
-        client.Say("GET / HTTP/1.1\r\nHost: a\r\nCookie: SRV=s9\r\n\r\n");
+        client.SendText("GET / HTTP/1.1\r\nHost: a\r\nCookie: SRV=s9\r\n\r\n");
         using var server = plane.Accept();
-        server.Hears("GET / HTTP/1.1\r\nHost: a\r\nCookie: SRV=s9\r\n\r\n");
-        server.Say("HTTP/1.1 204 No\r\n\r\n");
-        client.Hears("HTTP/1.1 204 No\r\nSet-Cookie: SRV=s1; path=/\r\n\r\n");
+        server.Expect("GET / HTTP/1.1\r\nHost: a\r\nCookie: SRV=s9\r\n\r\n");
+        server.SendText("HTTP/1.1 204 No\r\n\r\n");
+        client.Expect("HTTP/1.1 204 No\r\nSet-Cookie: SRV=s1; path=/\r\n\r\n");
     }
 
     [Theory]
@@ -272,33 +272,33 @@ public sealed class HttpRuleTests
     [InlineData(StickKey.Cookie, "SID", "Cookie: SID=7", "Cookie: sid=7", false, 1)]
     public void Requests_of_one_key_go_to_one_server(StickKey on, string name, string first, string second, bool same, int entries)
     {
-        using var plane = new HttpPlane(
+        using var plane = new HttpProxyFixture(
             pool: new HttpPoolSettings { ServerClose = true }, servers: 2, stick: new StickSettings(on, name, 1000, TimeSpan.FromHours(1)));
-        string Ask(string field)
+        string ServerFor(string field)
         {
             using var client = plane.Connect();
-            client.Say($"GET / HTTP/1.1\r\nHost: a\r\n{field}\r\n\r\n");
+            client.SendText($"GET / HTTP/1.1\r\nHost: a\r\n{field}\r\n\r\n");
             using var server = AcceptAny(plane, out var at);
-            server.Hears($"GET / HTTP/1.1\r\nHost: a\r\n{field}\r\nConnection: close\r\n\r\n");
-            server.Say(Ok);
-            client.Hears(Ok);
+            server.Expect($"GET / HTTP/1.1\r\nHost: a\r\n{field}\r\nConnection: close\r\n\r\n");
+            server.SendText(Ok);
+            client.Expect(Ok);
             return at;
         }
 
-        Assert.Equal(same, Ask(first) == Ask(second));
+        Assert.Equal(same, ServerFor(first) == ServerFor(second));
         Assert.Equal(entries, plane.Plane.ReadStick("app", StickCursor.Start, 100).Entries.Count);
     }
 
     [Fact]
-    public void Key_of_host_is_that_of_an_absolute_target()
+    public void Host_stick_key_comes_from_an_absolute_target()
     {
-        using var plane = new HttpPlane(stick: new StickSettings(StickKey.Header, "Host", 1000, TimeSpan.FromHours(1)));
+        using var plane = new HttpProxyFixture(stick: new StickSettings(StickKey.Header, "Host", 1000, TimeSpan.FromHours(1)));
         using var client = plane.Connect();
-        client.Say("GET http://admin/ HTTP/1.1\r\nHost: www\r\n\r\n");
+        client.SendText("GET http://admin/ HTTP/1.1\r\nHost: www\r\n\r\n");
         using var server = plane.Accept();
-        server.Hears("GET / HTTP/1.1\r\nHost: admin\r\n\r\n");
-        server.Say(Ok);
-        client.Hears(Ok);
+        server.Expect("GET / HTTP/1.1\r\nHost: admin\r\n\r\n");
+        server.SendText(Ok);
+        client.Expect(Ok);
         Assert.Equal("admin", Assert.Single(plane.Plane.ReadStick("app", StickCursor.Start, 100).Entries).Key);
     }
 
@@ -308,31 +308,31 @@ public sealed class HttpRuleTests
     public void Requests_are_hashed_to_the_same_servers_on_every_node(BalanceAlgorithm balance, string request)
     {
         var pool = new HttpPoolSettings { HashHeader = "X-User" };
-        using var node = new HttpPlane(pool: pool, servers: 3, balance: balance);
-        using var other = new HttpPlane(pool: pool, servers: 3, balance: balance);
-        static string Ask(HttpPlane plane, string request)
+        using var node = new HttpProxyFixture(pool: pool, servers: 3, balance: balance);
+        using var other = new HttpProxyFixture(pool: pool, servers: 3, balance: balance);
+        static string ServerFor(HttpProxyFixture plane, string request)
         {
             using var client = plane.Connect();
-            client.Say(request);
+            client.SendText(request);
             using var server = AcceptAny(plane, out var at);
-            server.Hears(request);
+            server.Expect(request);
             return at;
         }
 
         string[] keys = [.. Enumerable.Range(0, 12).Select(i => $"key{i}")];
-        string[] first = [.. keys.Select(key => Ask(node, string.Format(request, key, "one")))];
-        string[] second = [.. keys.Select(key => Ask(other, string.Format(request, key, "two")))];
+        string[] first = [.. keys.Select(key => ServerFor(node, string.Format(request, key, "one")))];
+        string[] second = [.. keys.Select(key => ServerFor(other, string.Format(request, key, "two")))];
 
         Assert.Equal(first, second);
         Assert.Equal(3, first.Distinct().Count());
     }
 
-    private static Socket AcceptAny(HttpPlane plane, out string name)
+    private static Socket AcceptAny(HttpProxyFixture plane, out string name)
     {
-        LoopbackPlane.Until(() => plane.Listeners.Any(each => each.Poll(0, SelectMode.SelectRead)), "a connection");
+        ProxyFixture.WaitUntil(() => plane.Listeners.Any(each => each.Poll(0, SelectMode.SelectRead)), "a connection");
         var index = Array.FindIndex(plane.Listeners, each => each.Poll(0, SelectMode.SelectRead));
         name = $"s{index + 1}";
-        return LoopbackPlane.Accept(plane.Listeners[index]);
+        return ProxyFixture.Accept(plane.Listeners[index]);
     }
 
     private static HttpSettings With(params HttpRule[] rules) => new() { Rules = [.. rules] };

@@ -1,116 +1,116 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
-using static HaActors.Net.Tests.Proxy.Http.HttpPlane;
+using static HaActors.Net.Tests.Proxy.Http.HttpProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
-/// <summary>Connections to servers that wait for the next request, and what may happen to them meanwhile.</summary>
+/// <summary>Tests idle server connections that are kept for the next request.</summary>
 public sealed class IdleLinkTests
 {
     [Fact]
     public void Loop_that_has_enough_idle_connections_keeps_no_more()
     {
-        using var plane = new HttpPlane(pool: new HttpPoolSettings { IdleTimeout = 2 * LoopbackPlane.Patience });
-        (_, var server) = plane.Ask();
+        using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { IdleTimeout = 2 * ProxyFixture.TestTimeout });
+        (_, var server) = plane.StartRequest();
         plane.Plane.OnEveryLoop((loop, _) => loop.IdleConnections = int.MaxValue / 2);
 
-        server.Say(HttpPlane.Ok);
+        server.SendText(HttpProxyFixture.Ok);
 
-        server.HearsAReset();
+        server.ExpectReset();
     }
 
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(100);
 
     [Fact]
-    public void Bytes_behind_an_answer_end_its_connection()
+    public void Extra_bytes_after_a_response_close_the_connection()
     {
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Ask();
-        server.Say(Ok + "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\npoison");
-        client.Hears(Ok);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.StartRequest();
+        server.SendText(Ok + "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\npoison");
+        client.Expect(Ok);
 
-        client.Say(Get);
-        plane.Accept().Hears(Get);
+        client.SendText(Get);
+        plane.Accept().Expect(Get);
     }
 
-    // The server's side goes away in the same moment: it has seen the request, and said nothing.
+    // The server closes at the same moment: it has received the request but sent nothing.
     [Fact]
     public void Request_on_a_connection_that_was_dead_is_sent_again()
     {
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Serve();
-        client.Say(Get);
-        server.Hears(Get);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.CompleteRequest();
+        client.SendText(Get);
+        server.Expect(Get);
         server.Dispose();
 
         var fresh = plane.Accept();
-        fresh.Hears(Get);
-        fresh.Say(Ok);
-        client.Hears(Ok);
-        Assert.Matches(" app/s1 .* 200 40 - - ---- ", plane.Line());
+        fresh.Expect(Get);
+        fresh.SendText(Ok);
+        client.Expect(Ok);
+        Assert.Matches(" app/s1 .* 200 40 - - ---- ", plane.NextLogLine());
     }
 
-    // Nobody has said anything, so the client takes it for a connection that has grown old, and sends the request again if that is safe
-    // (HAProxy does the same; RFC 9112 section 9.3.1).
+    // Without a response, the client treats the connection as stale and retries if that is safe (HAProxy does the same; RFC 9112 section
+    // 9.3.1).
     [Fact]
-    public void Request_that_may_not_be_sent_twice_is_left_to_the_client_without_a_word()
+    public void Non_idempotent_request_is_not_retried_and_gets_no_response()
     {
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Serve();
-        client.Say(Post);
-        server.Hears(Post);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.CompleteRequest();
+        client.SendText(Post);
+        server.Expect(Post);
         server.Dispose();
 
-        Assert.Equal("", client.HearsAll());
-        Assert.Matches(" app/s1 .* -1 0 - - SH-- ", plane.Line());
+        Assert.Equal("", client.ReceiveToEnd());
+        Assert.Matches(" app/s1 .* -1 0 - - SH-- ", plane.NextLogLine());
         Assert.False(plane.Listeners[0].Poll(0, SelectMode.SelectRead), "the request was sent twice");
     }
 
     [Fact]
-    public void Request_whose_server_ends_behind_an_interim_answer_gets_502()
+    public void Server_close_after_an_interim_response_gives_502()
     {
         const string interim = "HTTP/1.1 100 Continue\r\n\r\n";
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Serve();
-        client.Say(Post);
-        server.Hears(Post);
-        server.Say(interim);
-        client.Hears(interim);
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.CompleteRequest();
+        client.SendText(Post);
+        server.Expect(Post);
+        server.SendText(interim);
+        client.Expect(interim);
         server.Dispose();
 
-        Assert.StartsWith("HTTP/1.1 502 ", client.HearsAll());
+        Assert.StartsWith("HTTP/1.1 502 ", client.ReceiveToEnd());
     }
 
     [Fact]
-    public void Request_is_not_sent_again_once_an_answer_has_begun()
+    public void Request_is_not_retried_once_the_response_has_started()
     {
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Serve();
-        client.Say(Get);
-        server.Hears(Get);
-        server.Say("HTTP/1.1 2");
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.CompleteRequest();
+        client.SendText(Get);
+        server.Expect(Get);
+        server.SendText("HTTP/1.1 2");
         server.Dispose();
 
-        Assert.StartsWith("HTTP/1.1 502 ", client.HearsAll());
+        Assert.StartsWith("HTTP/1.1 502 ", client.ReceiveToEnd());
     }
 
     [Fact]
     public void Connection_that_the_server_ends_is_not_used_again()
     {
-        using var plane = new HttpPlane();
-        (var client, var server) = plane.Serve();
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.CompleteRequest();
         server.Dispose();
 
-        client.Say(Post);
-        plane.Accept().Hears(Post);
+        client.SendText(Post);
+        plane.Accept().Expect(Post);
     }
 
     [Fact]
-    public void Connections_end_after_their_time()
+    public void Connection_closes_after_the_idle_timeout()
     {
-        using var plane = new HttpPlane(pool: new HttpPoolSettings { IdleTimeout = Short });
-        (_, var server) = plane.Serve();
+        using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { IdleTimeout = Short });
+        (_, var server) = plane.CompleteRequest();
 
-        server.HearsAReset();
+        server.ExpectReset();
     }
 }

@@ -33,10 +33,10 @@ public sealed class LogFlagTests
 
     private static string LineOf(string format)
     {
-        using var plane = new HttpPlane(
+        using var plane = new HttpProxyFixture(
             new HttpSettings { Rules = [new(null, new HttpAction.Deny(403))], RequestCaptures = [new("User-Agent", 64)] });
         plane.Plane.OpenFrontend(plane.Frontend with { LogFormat = format });
-        plane.Connect().Say("GET /a\\d]\" HTTP/1.1\r\nHost: a\r\nUser-Agent: b\\\r\n\r\n");
-        return plane.Line();
+        plane.Connect().SendText("GET /a\\d]\" HTTP/1.1\r\nHost: a\r\nUser-Agent: b\\\r\n\r\n");
+        return plane.NextLogLine();
     }
 }

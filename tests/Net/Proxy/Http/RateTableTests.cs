@@ -15,13 +15,13 @@ public sealed class RateTableTests
             rates.Count(Ann, 1_000_000 + i);
         rates.Count(Bob, 1_000_000);
 
-        Assert.Equal((100, 1), (rates.Of(Ann, 1_009_999), rates.Of(Bob, 1_000_000)));
-        Assert.Equal((50, 10, 0), (rates.Of(Ann, 1_015_000), rates.Of(Ann, 1_019_000), rates.Of(Ann, 1_020_000)));
-        Assert.Equal(0, rates.Of([10, 0, 0, 3], 1_000_000));
+        Assert.Equal((100, 1), (rates.GetRate(Ann, 1_009_999), rates.GetRate(Bob, 1_000_000)));
+        Assert.Equal((50, 10, 0), (rates.GetRate(Ann, 1_015_000), rates.GetRate(Ann, 1_019_000), rates.GetRate(Ann, 1_020_000)));
+        Assert.Equal(0, rates.GetRate([10, 0, 0, 3], 1_000_000));
     }
 
     [Fact]
-    public void Million_clients_take_the_memory_that_is_stated_however_many_come()
+    public void Table_for_a_million_clients_never_exceeds_its_documented_memory()
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         var rates = new RateTable(TimeSpan.FromSeconds(10), 1_000_000);
@@ -33,7 +33,7 @@ public sealed class RateTableTests
     }
 
     [Fact]
-    public void Loud_client_is_known_among_a_million_others()
+    public void Heavy_client_is_tracked_among_a_million_others()
     {
         var rates = new RateTable(TimeSpan.FromSeconds(10));
         for (var i = 0; i < 1_000_000; i++)
@@ -43,20 +43,20 @@ public sealed class RateTableTests
                 rates.Count(Ann, 1_000_000);
         }
 
-        Assert.InRange(rates.Of(Ann, 1_000_000), 900, 1000);
+        Assert.InRange(rates.GetRate(Ann, 1_000_000), 900, 1000);
     }
 
     [Fact]
-    public async Task Loops_count_together()
+    public async Task Concurrent_counts_are_not_lost()
     {
         var rates = new RateTable(TimeSpan.FromSeconds(10));
         rates.Count(Ann, 1_000_000);
-        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => OwnThread.Run(() =>
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => DedicatedThread.Run(() =>
         {
             for (var i = 0; i < 10_000; i++)
                 rates.Count(Ann, 1_000_000);
         })));
 
-        Assert.Equal(40_001, rates.Of(Ann, 1_000_000));
+        Assert.Equal(40_001, rates.GetRate(Ann, 1_000_000));
     }
 }

@@ -8,7 +8,7 @@ public sealed class RequestHeadTests
     private const string Good = "GET /path?q=1 HTTP/1.1\r\nHost: a.example:8080\r\nAccept:\t*/* \r\n\r\n";
 
     [Fact]
-    public void Good_request_is_taken_apart()
+    public void Valid_request_is_parsed()
     {
         var head = new RequestHead();
         var bytes = Latin1(Good + "body");
@@ -19,14 +19,14 @@ public sealed class RequestHeadTests
         Assert.Equal(RequestMethod.Get, head.Method);
         Assert.Equal("/path", Text(head.Path(bytes)));
         Assert.Equal("?q=1", Text(head.Query(bytes)));
-        Assert.True(head.TryValue(bytes, "host"u8, out var host));
+        Assert.True(head.TryGetValue(bytes, "host"u8, out var host));
         Assert.Equal("a.example:8080", Text(host));
         Assert.Equal("*/*", Text(head.Value(bytes, head.Fields[1])));
         Assert.True(head.KeepsAlive);
         Assert.Equal(BodyKind.None, head.Body);
     }
 
-    // Each breaks one rule of RFC 9112 or RFC 9110; the name of the error says which.
+    // Each case violates one rule of RFC 9112 or RFC 9110, identified by the error name.
     [Theory]
     [InlineData("GET / HTTP/1.1\nHost: a\r\n\r\n", "BareLineFeed")]
     [InlineData("GET / HTTP/1.1\r\nHost: a\n\r\n", "BareLineFeed")]
@@ -115,12 +115,12 @@ public sealed class RequestHeadTests
     [InlineData("GET http://b/ HTTP/1.0\r\n\r\n", "b")]
     [InlineData("GET / HTTP/1.1\r\nhOST: a\r\n\r\n", "a")]
     [InlineData("GET / HTTP/1.0\r\nX: a\r\n\r\n", null)]
-    public void Host_is_looked_up_where_the_server_will_hear_of_it(string request, string? host)
+    public void Host_lookup_returns_the_value_that_the_server_receives(string request, string? host)
     {
         var head = new RequestHead();
         var bytes = Latin1(request);
         Assert.Equal(HeadError.None, head.Parse(bytes));
-        Assert.Equal(host is not null, head.TryValue(bytes, "host"u8, out var value));
+        Assert.Equal(host is not null, head.TryGetValue(bytes, "host"u8, out var value));
         Assert.Equal(host ?? "", Text(value));
     }
 
@@ -132,7 +132,7 @@ public sealed class RequestHeadTests
 
         Assert.Equal(HeadError.None, head.Parse(bytes));
 
-        Assert.True(head.TryValue(bytes, "host"u8, out var host));
+        Assert.True(head.TryGetValue(bytes, "host"u8, out var host));
         Assert.Equal("b.example:81", Text(host));
         Assert.Equal("/", Text(head.Path(bytes)));
         Assert.Equal("?q", Text(head.Query(bytes)));
@@ -175,7 +175,7 @@ public sealed class RequestHeadTests
     }
 
     [Fact]
-    public void More_fields_than_are_looked_at_are_refused()
+    public void Too_many_fields_are_rejected()
     {
         string Request(int fields) => "GET / HTTP/1.1\r\nHost: a\r\n" + string.Concat(Enumerable.Repeat("X: 1\r\n", fields - 1)) + "\r\n";
 
@@ -191,14 +191,14 @@ public sealed class RequestHeadTests
             Assert.Equal(HeadError.Incomplete, head.Parse(Latin1(Good[..length])));
     }
 
-    // What a client of another protocol sends never has the end of a head; it is refused at its first bytes.
+    // A client of another protocol never completes a head, so it is rejected at its first bytes.
     [Theory]
     [InlineData("\u0016\u0003\u0001\u0002", "BadStartLine")]
     [InlineData("SSH-2.0-OpenSSH", "Incomplete")]
     [InlineData("GET /\u0001", "BadTarget")]
     [InlineData("GET / HTTP/1.1\r\nHost: a\r\nHost ", "SpaceBeforeColon")]
     [InlineData("GET / HTTP/1.1\r\nHost: a\r\n\u0001", "BadFieldName")]
-    public void Nonsense_is_refused_as_soon_as_it_shows(string begin, string error) =>
+    public void Invalid_prefix_is_rejected_early(string begin, string error) =>
         Assert.Equal(error, new RequestHead().Parse(Latin1(begin)).ToString());
 
     // A changed byte never makes the parser throw, or accept what it would read differently when the rest of the stream is cut off.
@@ -223,7 +223,7 @@ public sealed class RequestHeadTests
                 continue;
             var text = Encoding.Latin1.GetString(bytes, 0, head.Length);
             Assert.EndsWith("\r\n\r\n", text);
-            // No line of an accepted head could be read as two by anybody, nor two as one.
+            // No parser could split a line of an accepted head in two, or join two lines.
             var lines = text.TrimStart('\r', '\n')[..^2].Split("\r\n");
             Assert.Equal(head.Fields.Length + 2, lines.Length);
             Assert.All(lines, line => Assert.True(line.IndexOfAny(['\r', '\n', '\0']) < 0));

@@ -43,7 +43,7 @@ public sealed class ResponseHeadTests
     [InlineData("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked, chunked\r\n\r\n", "BadTransferEncoding")]
     [InlineData("HTTP/1.0 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", "BadTransferEncoding")]
     public void Bad_response_is_refused(string response, string error) =>
-        Assert.Equal(error, new ResponseHead().Parse(Encoding.Latin1.GetBytes(response), answersHead: false).ToString());
+        Assert.Equal(error, new ResponseHead().Parse(Encoding.Latin1.GetBytes(response), isHeadResponse: false).ToString());
 
     [Fact]
     public void Folded_field_of_a_response_becomes_one_line()
@@ -51,17 +51,17 @@ public sealed class ResponseHeadTests
         var head = new ResponseHead();
         var bytes = Encoding.Latin1.GetBytes("HTTP/1.1 200 OK\r\nX: 1\r\n\t 2 \r\n 3\r\nContent-Length: 0\r\n\r\n");
 
-        Assert.Equal(HeadError.None, head.Parse(bytes, answersHead: false));
+        Assert.Equal(HeadError.None, head.Parse(bytes, isHeadResponse: false));
 
         Assert.Equal("1  \t 2   " + " 3", Encoding.Latin1.GetString(head.Value(bytes, head.Fields[0])));
         Assert.Equal(2, head.Fields.Length);
     }
 
     [Fact]
-    public void Length_is_not_passed_on_where_it_may_not_stand()
+    public void Content_length_is_dropped_from_a_204()
     {
         var head = new ResponseHead();
-        Assert.Equal(HeadError.None, head.Parse(Encoding.Latin1.GetBytes("HTTP/1.1 204 No\r\nContent-Length: 5\r\n\r\n"), answersHead: false));
+        Assert.Equal(HeadError.None, head.Parse(Encoding.Latin1.GetBytes("HTTP/1.1 204 No\r\nContent-Length: 5\r\n\r\n"), isHeadResponse: false));
         Assert.False(head.TryFind(FieldName.ContentLength, out _));
     }
 
@@ -76,7 +76,7 @@ public sealed class ResponseHeadTests
             byte[] bytes = [.. seed];
             for (var changes = random.Next(1, 5); changes > 0; changes--)
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
-            if (head.Parse(bytes.AsSpan(0, random.Next(bytes.Length + 1)), answersHead: false) == HeadError.None)
+            if (head.Parse(bytes.AsSpan(0, random.Next(bytes.Length + 1)), isHeadResponse: false) == HeadError.None)
                 Assert.InRange(head.Length, 14, bytes.Length);
         }
     }

@@ -1,109 +1,109 @@
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
-using static HaActors.Net.Tests.Proxy.Http.HttpPlane;
+using static HaActors.Net.Tests.Proxy.Http.HttpProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
-/// <summary>Which requests share a connection to a server.</summary>
+/// <summary>Tests which requests share a server connection.</summary>
 public sealed class ServerConnectionTests
 {
     [Fact]
-    public void Requests_of_a_client_follow_each_other_over_one_connection_to_the_server()
+    public void Consecutive_requests_reuse_one_server_connection()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
-        client.Say(Get);
+        client.SendText(Get);
         using var server = plane.Accept();
         for (var i = 0; i < 3; i++)
         {
             if (i > 0)
-                client.Say(Get);
-            server.Hears(Get);
-            server.Say(Ok);
-            client.Hears(Ok);
+                client.SendText(Get);
+            server.Expect(Get);
+            server.SendText(Ok);
+            client.Expect(Ok);
         }
 
-        LoopbackPlane.Until(() => plane.Plane.Read().Servers[0] is { Total: 3, Sessions: 0 }, "three requests of one server");
+        ProxyFixture.WaitUntil(() => plane.Plane.Read().Servers[0] is { Total: 3, Sessions: 0 }, "three requests of one server");
         client.Dispose();
-        plane.EndsWith(SessionOutcome.ClientClosed);
+        plane.AssertOutcome(SessionOutcome.ClientClosed);
     }
 
     [Fact]
     public void Connection_to_the_server_serves_the_next_client()
     {
-        using var plane = new HttpPlane();
-        (var first, var server) = plane.Ask();
-        server.Say(Ok);
-        first.Hears(Ok);
+        using var plane = new HttpProxyFixture();
+        (var first, var server) = plane.StartRequest();
+        server.SendText(Ok);
+        first.Expect(Ok);
 
         using var second = plane.Connect();
-        second.Say(Get);
-        server.Hears(Get);
-        server.Say(Ok);
-        second.Hears(Ok);
+        second.SendText(Get);
+        server.Expect(Get);
+        server.SendText(Ok);
+        second.Expect(Ok);
     }
 
     [Fact]
-    public async Task Connection_to_the_server_outlives_large_answers()
+    public async Task Server_connection_is_reused_after_large_responses()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
-        client.Say(Get);
+        client.SendText(Get);
         using var server = plane.Accept();
         var large = $"HTTP/1.1 200 OK\r\nContent-Length: 300000\r\n\r\n{new string('x', 300_000)}";
         for (var i = 0; i < 3; i++)
         {
             if (i > 0)
-                client.Say(Get);
-            server.Hears(Get);
-            var answer = OwnThread.Run(() => server.Say(large));
-            client.Hears(large);
-            await answer;
+                client.SendText(Get);
+            server.Expect(Get);
+            var response = DedicatedThread.Run(() => server.SendText(large));
+            client.Expect(large);
+            await response;
         }
     }
 
     [Fact]
-    public async Task Connection_with_bytes_behind_a_large_answer_is_not_used_again()
+    public async Task Connection_with_extra_bytes_after_a_large_response_is_not_reused()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
-        client.Say(Get);
+        client.SendText(Get);
         using var server = plane.Accept();
         var large = $"HTTP/1.1 200 OK\r\nContent-Length: 300000\r\n\r\n{new string('x', 300_000)}";
-        server.Hears(Get);
-        var answer = OwnThread.Run(() => server.Say(large + "y"));
-        client.Hears(large);
-        await answer;
+        server.Expect(Get);
+        var response = DedicatedThread.Run(() => server.SendText(large + "y"));
+        client.Expect(large);
+        await response;
 
-        client.Say(Get);
+        client.SendText(Get);
         using var fresh = plane.Accept();
-        fresh.Hears(Get);
+        fresh.Expect(Get);
     }
 
     [Fact]
     public void First_request_that_cannot_be_sent_twice_gets_a_connection_of_its_own()
     {
-        using var plane = new HttpPlane();
-        (var first, var server) = plane.Ask();
-        server.Say(Ok);
-        first.Hears(Ok);
+        using var plane = new HttpProxyFixture();
+        (var first, var server) = plane.StartRequest();
+        server.SendText(Ok);
+        first.Expect(Ok);
 
         const string post = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nhi";
-        (var second, var own) = plane.Ask(post);
+        (var second, var own) = plane.StartRequest(post);
     }
 
     [Fact]
     public void Server_close_gives_each_request_a_connection()
     {
-        using var plane = new HttpPlane(pool: new HttpPoolSettings { ServerClose = true });
+        using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { ServerClose = true });
         using var client = plane.Connect();
         for (var i = 0; i < 2; i++)
         {
-            client.Say(Get);
+            client.SendText(Get);
             using var server = plane.Accept();
-            server.Hears("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
-            server.Say("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok");
-            client.Hears(Ok);
+            server.Expect("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+            server.SendText("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok");
+            client.Expect(Ok);
         }
     }
 }

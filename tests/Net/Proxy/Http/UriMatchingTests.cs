@@ -71,10 +71,10 @@ public sealed class UriMatchingTests : IDisposable
     public void Http2_request_is_normalized()
     {
         var host = new HttpCondition.Text(HttpSubject.Header, "Host", HttpMatch.Exact, ["a"], false);
-        using var plane = new HttpPlane(Deny(new HttpCondition.All([host, Path(HttpMatch.Begin, "/admin")])));
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=A.:80", ":path=/x/..//%61dmin");
-        Assert.Contains(" 403 ", plane.Line());
+        using var plane = new HttpProxyFixture(Deny(new HttpCondition.All([host, Path(HttpMatch.Begin, "/admin")])));
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=A.:80", ":path=/x/..//%61dmin");
+        Assert.Contains(" 403 ", plane.NextLogLine());
     }
 
     [Theory]
@@ -97,12 +97,12 @@ public sealed class UriMatchingTests : IDisposable
     [Fact]
     public void Backend_rule_matches_the_normalized_form_of_a_rewritten_path()
     {
-        using var plane = new HttpPlane(
+        using var plane = new HttpProxyFixture(
             new HttpSettings { Rules = [new(null, new HttpAction.SetPath("/app%[path]"))] },
             new HttpPoolSettings { Rules = Deny(Path(HttpMatch.Begin, "/app/admin")).Rules });
         var client = plane.Connect();
-        client.Say(Request("//%61dmin"));
-        client.Hears(Forbidden);
+        client.SendText(Request("//%61dmin"));
+        client.Expect(Forbidden);
     }
 
     [Theory]
@@ -115,10 +115,10 @@ public sealed class UriMatchingTests : IDisposable
     [InlineData("%[host]%[uri]", "//a%2Fb?%61", "B.example:81", "B.example:81//a%2Fb?%61")]
     public void Map_reads_the_normalized_form_and_other_texts_the_original(string text, string target, string host, string expected)
     {
-        using var plane = new HttpPlane(WithMap(new HttpAction.Redirect(302, text.Replace("MAP", _map))));
+        using var plane = new HttpProxyFixture(WithMap(new HttpAction.Redirect(302, text.Replace("MAP", _map))));
         var client = plane.Connect();
-        client.Say(Request(target, host));
-        client.Hears($"HTTP/1.1 302 Found\r\nContent-Length: 0\r\nLocation: {expected}\r\n");
+        client.SendText(Request(target, host));
+        client.Expect($"HTTP/1.1 302 Found\r\nContent-Length: 0\r\nLocation: {expected}\r\n");
     }
 
     [Fact]
@@ -131,15 +131,15 @@ public sealed class UriMatchingTests : IDisposable
     [Fact]
     public void Limit_counts_all_spellings_together()
     {
-        using var plane = new HttpPlane(new HttpSettings { Rules = [new(null, new HttpAction.Return(204, "", ""))] });
+        using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(null, new HttpAction.Return(204, "", ""))] });
         var limit = new LimitSettings(
             "login", new(StickKey.Header, "Host"), LimitCount.Requests, 2, TimeSpan.FromHours(1), new LimitAction.Deny(429));
         plane.Plane.OpenFrontend(plane.Frontend with { Limits = [limit with { When = Path(HttpMatch.Exact, "/login") }] });
         foreach (var (target, host, status) in new[] { ("/login", "a", 204), ("//login", "A.", 204), ("/%6cogin", "a:80", 429) })
         {
             var client = plane.Connect();
-            client.Say(Request(target, host));
-            client.Hears($"HTTP/1.1 {status}");
+            client.SendText(Request(target, host));
+            client.Expect($"HTTP/1.1 {status}");
         }
     }
 
@@ -149,7 +149,7 @@ public sealed class UriMatchingTests : IDisposable
         var settings = WithMap(new HttpAction.SetHeader("X-Site", $"%[host,map({_map})]%[path,map_beg({_map})]"));
         var host = new HttpCondition.Text(HttpSubject.Header, "Host", HttpMatch.End, [".example"], false);
         var when = new HttpCondition.All([host, Path(HttpMatch.Regex, "^/admin")]);
-        using var plane = new HttpPlane(settings with { Rules = settings.Rules.Add(new(when, new HttpAction.Return(204, "", ""))) });
+        using var plane = new HttpProxyFixture(settings with { Rules = settings.Rules.Add(new(when, new HttpAction.Return(204, "", ""))) });
         plane.Plane.OpenFrontend(plane.Frontend with { Log = false });
         var client = plane.Connect();
 
@@ -157,8 +157,8 @@ public sealed class UriMatchingTests : IDisposable
         {
             for (var i = 0; i < requests; i++)
             {
-                client.Say(Request("/x/..//%61dmin?%61", "A.Example.:80"));
-                client.Hears("HTTP/1.1 204 No Content\r\n\r\n");
+                client.SendText(Request("/x/..//%61dmin?%61", "A.Example.:80"));
+                client.Expect("HTTP/1.1 204 No Content\r\n\r\n");
             }
 
             var allocated = 0L;
@@ -179,19 +179,19 @@ public sealed class UriMatchingTests : IDisposable
 
     private static bool IsDenied(HttpSettings settings, string target, string host = "a")
     {
-        using var plane = new HttpPlane(settings with { Rules = settings.Rules.Add(new(null, new HttpAction.Return(200, "", ""))) });
+        using var plane = new HttpProxyFixture(settings with { Rules = settings.Rules.Add(new(null, new HttpAction.Return(200, "", ""))) });
         var client = plane.Connect();
-        client.Say(Request(target, host));
-        var status = System.Text.Encoding.ASCII.GetString(client.HearsBytes(Forbidden.Length));
+        client.SendText(Request(target, host));
+        var status = System.Text.Encoding.ASCII.GetString(client.ReceiveExactly(Forbidden.Length));
         Assert.Contains(status, new[] { Forbidden, "HTTP/1.1 200" });
         return status == Forbidden;
     }
 
     private static void AssertForwards(HttpSettings settings, string target, string received)
     {
-        using var plane = new HttpPlane(settings);
-        plane.Connect().Say(Request(target, "A.:80"));
-        plane.Accept().Hears(Request(received, "A.:80"));
+        using var plane = new HttpProxyFixture(settings);
+        plane.Connect().SendText(Request(target, "A.:80"));
+        plane.Accept().Expect(Request(received, "A.:80"));
     }
 
     private static string Request(string target, string host = "a") => $"GET {target} HTTP/1.1\r\nHost: {host}\r\n\r\n";

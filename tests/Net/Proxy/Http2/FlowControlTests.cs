@@ -16,18 +16,18 @@ public sealed class FlowControlTests
     public void Paused_downloads_leave_the_server_enough_window_for_other_responses()
     {
         const int Paused = 90;
-        using var plane = new HttpPlane(pool: Http2Call.Pool);
-        var paused = new FrameClient(plane.Connect(), (Http2Setting.InitialWindowSize, 0));
-        paused.Ask(1, isEnd: true);
-        var server = FrameClient.Of(plane.Accept());
+        using var plane = new HttpProxyFixture(pool: Http2Call.Pool);
+        var paused = new Http2TestPeer(plane.Connect(), (Http2Setting.InitialWindowSize, 0));
+        paused.SendRequest(1, isEnd: true);
+        var server = Http2TestPeer.ForServer(plane.Accept());
         for (var stream = 1; stream < 2 * Paused; stream += 2)
         {
             if (stream > 1)
-                paused.Ask(stream, isEnd: true);
+                paused.SendRequest(stream, isEnd: true);
             Assert.StartsWith($"HEADERS {stream} ", server.Next());
             server.SendHeaders(stream, isEnd: false, ":status=200");
             for (var i = 0; i < 4; i++)
-                server.Say(stream, Frame);
+                server.SendData(stream, Frame);
             server.Ping();
         }
 
@@ -37,22 +37,22 @@ public sealed class FlowControlTests
     [Fact]
     public void Upload_gets_a_larger_window_and_returns_it_to_the_budget()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         // It never acknowledges SETTINGS, so it appears to be far away.
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: false, "content-length=100000000");
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: false, "content-length=100000000");
         var server = plane.Accept();
         var sent = 0;
         for (; sent < 100 * Frame.Length && plane.Plane.Http2Memory.Reserved == 0; sent += Frame.Length)
         {
-            client.Say(1, Frame);
-            server.HearsBytes(Frame.Length);
+            client.SendData(1, Frame);
+            server.ReceiveExactly(Frame.Length);
             client.Ping();
         }
 
-        Assert.InRange(client.Windows[1] - sent, 2 * StreamMemory.Window, ReceiveWindow.MaxSize);
+        Assert.InRange(client.Windows[1] - sent, 2 * StreamMemory.InitialWindow, ReceiveWindow.MaxSize);
         client.Reset(1, Http2Error.Cancel);
-        LoopbackPlane.Until(() => plane.Plane.Http2Memory.Reserved == 0, "the budget is returned");
+        ProxyFixture.WaitUntil(() => plane.Plane.Http2Memory.Reserved == 0, "the budget is returned");
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class FlowControlTests
         var transfer = new Transfer(budget);
         transfer.Run(rounds: 5, RoundTrip);
         transfer.Run(rounds: 20, interval, unread);
-        Assert.Equal((StreamMemory.Window, 0), (transfer.Size, budget.Reserved));
+        Assert.Equal((StreamMemory.InitialWindow, 0), (transfer.Size, budget.Reserved));
     }
 
     [Theory]
@@ -85,16 +85,16 @@ public sealed class FlowControlTests
         for (var i = 0; i < 10; i++)
             transfers.ForEach(transfer => transfer.Run(rounds: 2, RoundTrip));
 
-        Assert.Equal(transfers.Sum(transfer => transfer.Size - StreamMemory.Window), budget.Reserved);
+        Assert.Equal(transfers.Sum(transfer => transfer.Size - StreamMemory.InitialWindow), budget.Reserved);
         Assert.InRange(budget.Reserved, limit / 2, limit);
-        Assert.All(transfers, transfer => Assert.InRange(transfer.Size - StreamMemory.Window, limit / 100, limit / 8));
+        Assert.All(transfers, transfer => Assert.InRange(transfer.Size - StreamMemory.InitialWindow, limit / 100, limit / 8));
     }
 
     /// <summary>A sender that uses all of its window in each round, in virtual time.</summary>
     private sealed class Transfer
     {
         private ReceiveWindow _window;
-        private int _available = StreamMemory.Window;
+        private int _available = StreamMemory.InitialWindow;
         private long _now;
 
         public Transfer(MemoryBudget budget)
@@ -103,7 +103,7 @@ public sealed class FlowControlTests
             _window.Begin(0);
         }
 
-        public int Size => StreamMemory.Window + _window.Extra;
+        public int Size => StreamMemory.InitialWindow + _window.Extra;
 
         public void Run(int rounds, long interval, int unread = 0)
         {

@@ -5,7 +5,7 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Tests.Proxy.Http2;
 
-/// <summary>Made-up frames, of which many are good: whatever comes of them, the loop goes on. The seed says which they were.</summary>
+/// <summary>Sends random frames, many of them valid. The event loop must survive them all. The seed reproduces the frames.</summary>
 public sealed class FrameNoiseTests
 {
     private const int Connections = 150;
@@ -15,15 +15,15 @@ public sealed class FrameNoiseTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Noise_of_clients_harms_nobody_else(int seed)
+    public async Task Random_client_frames_do_not_affect_other_connections(int seed)
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         using var stop = new CancellationTokenSource();
-        var server = OwnThread.Run(() => Answer(plane.Listeners[0], stop.Token, (socket, random) =>
+        var server = DedicatedThread.Run(() => RunServer(plane.Listeners[0], stop.Token, (socket, random) =>
         {
-            var heard = new byte[4096];
-            while (socket.Receive(heard) > 0)
-                socket.Say(random.Next(4) == 0 ? "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\nX: 1\r\n\r\n" : HttpPlane.Ok);
+            var received = new byte[4096];
+            while (socket.Receive(received) > 0)
+                socket.SendText(random.Next(4) == 0 ? "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\nX: 1\r\n\r\n" : HttpProxyFixture.Ok);
         }));
         var random = new Random(seed);
         for (var i = 0; i < Connections; i++)
@@ -31,32 +31,32 @@ public sealed class FrameNoiseTests
             using var socket = plane.Connect();
             Try(() =>
             {
-                _ = new FrameClient(socket);
-                MakeNoise(socket, random, isServer: false);
+                _ = new Http2TestPeer(socket);
+                SendRandomFrames(socket, random, isServer: false);
             });
         }
 
         await stop.CancelAsync();
         await server;
-        LoopbackPlane.Until(() => plane.Plane.Held() == (0, 0), "all memory is given back");
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true);
+        ProxyFixture.WaitUntil(() => plane.Plane.GetHeldResources() == (0, 0), "all memory is given back");
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true);
         using var last = plane.Accept();
-        last.Hears(HttpPlane.Get);
+        last.Expect(HttpProxyFixture.Get);
     }
 
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public async Task Noise_of_servers_harms_nobody_else(int seed)
+    public async Task Random_server_frames_do_not_affect_other_connections(int seed)
     {
-        using var plane = new HttpPlane(pool: new HttpPoolSettings { SpeaksHttp2 = true });
+        using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { UsesHttp2 = true });
         using var stop = new CancellationTokenSource();
-        var server = OwnThread.Run(() => Answer(plane.Listeners[0], stop.Token, (socket, random) =>
+        var server = DedicatedThread.Run(() => RunServer(plane.Listeners[0], stop.Token, (socket, random) =>
         {
-            _ = FrameClient.Of(socket);
-            MakeNoise(socket, random, isServer: true);
+            _ = Http2TestPeer.ForServer(socket);
+            SendRandomFrames(socket, random, isServer: true);
         }));
         var random = new Random(seed);
         for (var i = 0; i < Connections; i++)
@@ -65,20 +65,20 @@ public sealed class FrameNoiseTests
             Try(() =>
             {
                 socket.ReceiveTimeout = 100;
-                socket.Say(random.Next(2) == 0 ? HttpPlane.Get : HttpPlane.Post);
+                socket.SendText(random.Next(2) == 0 ? HttpProxyFixture.Get : HttpProxyFixture.Post);
                 socket.Receive(new byte[4096]);
             });
         }
 
         await stop.CancelAsync();
         await server;
-        LoopbackPlane.Until(() => plane.Plane.Held() == (0, 0), "all memory is given back");
+        ProxyFixture.WaitUntil(() => plane.Plane.GetHeldResources() == (0, 0), "all memory is given back");
         var client = plane.Connect();
-        client.Say(HttpPlane.Get);
-        FrameClient.Of(plane.Accept()).Hears("HEADERS 1 end :method=GET :scheme=http :authority=a :path=/ te=trailers");
+        client.SendText(HttpProxyFixture.Get);
+        Http2TestPeer.ForServer(plane.Accept()).Expect("HEADERS 1 end :method=GET :scheme=http :authority=a :path=/ te=trailers");
     }
 
-    private static void MakeNoise(Socket socket, Random random, bool isServer)
+    private static void SendRandomFrames(Socket socket, Random random, bool isServer)
     {
         string[][] blocks =
         [
@@ -96,28 +96,28 @@ public sealed class FrameNoiseTests
             random.NextBytes(payload);
             payload = type switch
             {
-                FrameType.Headers when random.Next(10) > 0 => FrameClient.Block(blocks[random.Next(blocks.Length)]),
-                FrameType.Settings when random.Next(10) > 0 => FrameClient.Settings((Http2Setting.InitialWindowSize, (uint)random.Next(100_000))),
-                FrameType.WindowUpdate when random.Next(10) > 0 => FrameClient.Number((uint)random.Next(1, 100_000)),
-                FrameType.ResetStream when random.Next(10) > 0 => FrameClient.Number((uint)random.Next(14)),
+                FrameType.Headers when random.Next(10) > 0 => Http2TestPeer.Block(blocks[random.Next(blocks.Length)]),
+                FrameType.Settings when random.Next(10) > 0 => Http2TestPeer.Settings((Http2Setting.InitialWindowSize, (uint)random.Next(100_000))),
+                FrameType.WindowUpdate when random.Next(10) > 0 => Http2TestPeer.Number((uint)random.Next(1, 100_000)),
+                FrameType.ResetStream when random.Next(10) > 0 => Http2TestPeer.Number((uint)random.Next(14)),
                 FrameType.Ping when random.Next(10) > 0 => new byte[8],
                 FrameType.Data => payload[..Math.Min(payload.Length, 16_384)],
                 _ => payload,
             };
-            // What ends the connection would end the noise.
+            // Mostly skip frames that would end the connection early.
             if (random.Next(10) > 0 && type is FrameType.PushPromise or FrameType.GoAway or FrameType.Continuation)
                 continue;
             var at = type is FrameType.Settings or FrameType.Ping ? 0 : random.Next(4) == 0 ? random.Next(stream + 1) : stream;
             if (type == FrameType.Headers && random.Next(3) > 0 && !isServer)
                 at = stream += 2;
-            var frame = FrameClient.Frame(type, flags, at, payload);
+            var frame = Http2TestPeer.Frame(type, flags, at, payload);
             var cut = random.Next(frame.Length);
             socket.Send(frame.AsSpan(0, cut));
             socket.Send(frame.AsSpan(cut));
         }
     }
 
-    private static void Answer(Socket listener, CancellationToken stop, Action<Socket, Random> serve)
+    private static void RunServer(Socket listener, CancellationToken stop, Action<Socket, Random> serve)
     {
         var all = new List<Task>();
         for (var i = 0; !stop.IsCancellationRequested; i++)
@@ -126,7 +126,7 @@ public sealed class FrameNoiseTests
                 continue;
             var (socket, seed) = (listener.Accept(), i);
             socket.ReceiveTimeout = 1000;
-            all.Add(OwnThread.Run(() =>
+            all.Add(DedicatedThread.Run(() =>
             {
                 using (socket)
                     Try(() => serve(socket, new Random(seed)));
@@ -136,15 +136,15 @@ public sealed class FrameNoiseTests
         Task.WaitAll([.. all], CancellationToken.None);
     }
 
-    private static void Try(Action speak)
+    private static void Try(Action action)
     {
         try
         {
-            speak();
+            action();
         }
         catch (SocketException)
         {
-            // The proxy had enough.
+            // The proxy closed the connection.
         }
     }
 }

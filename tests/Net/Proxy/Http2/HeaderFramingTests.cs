@@ -17,7 +17,7 @@ public sealed class HeaderFramingTests
         using var call = new Http2Call();
         foreach (var peer in new[] { call.Client, call.Server })
         {
-            peer.Send(FrameType.Settings, 0, 0, FrameClient.Settings((Http2Setting.HeaderTableSize, size)));
+            peer.Send(FrameType.Settings, 0, 0, Http2TestPeer.Settings((Http2Setting.HeaderTableSize, size)));
             peer.Ping();
         }
 
@@ -37,8 +37,8 @@ public sealed class HeaderFramingTests
         var field = "x=" + string.Concat(Enumerable.Range(0, length).Select(i => "~{}|^<>"[i % 7]));
         using var call = new Http2Call(bufferSize: 60_000);
         call.Respond(1, field);
-        call.Client.Ask(3, isEnd: true, field);
-        call.Server.Hears($"HEADERS 3 end :method=GET :scheme=http :authority=a :path=/ {field} te=trailers");
+        call.Client.SendRequest(3, isEnd: true, field);
+        call.Server.Expect($"HEADERS 3 end :method=GET :scheme=http :authority=a :path=/ {field} te=trailers");
     }
 
     [Theory]
@@ -52,28 +52,28 @@ public sealed class HeaderFramingTests
         call.Respond(1, field);
         if (body.Length > 0)
         {
-            call.Server.Say(1, body);
-            call.Client.Hears($"DATA 1 {body}");
+            call.Server.SendData(1, body);
+            call.Client.Expect($"DATA 1 {body}");
         }
 
         var message = $"grpc-message={new string('m', messageLength)}";
         call.Server.SendHeaders(1, isEnd: true, "grpc-status=2", "set-cookie=a", message);
-        call.Client.Hears($"HEADERS 1 end grpc-status=2 {message}");
-        LoopbackPlane.Until(() => call.Plane.Plane.Held() == (0, 0), "all memory is returned");
+        call.Client.Expect($"HEADERS 1 end grpc-status=2 {message}");
+        ProxyFixture.WaitUntil(() => call.Plane.Plane.GetHeldResources() == (0, 0), "all memory is returned");
     }
 
     [Fact]
     public void Request_that_was_overtaken_gets_a_higher_stream_id()
     {
-        using var plane = new HttpPlane(pool: Http2Call.Pool);
+        using var plane = new HttpProxyFixture(pool: Http2Call.Pool);
         // A WebSocket has to wait for the server's SETTINGS, and an ordinary request does not.
-        plane.Connect().Say("GET / HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a\r\n\r\n");
+        plane.Connect().SendText("GET / HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Key: a\r\n\r\n");
         var socket = plane.Accept();
-        LoopbackPlane.Until(() => plane.S1.Sessions == 1, "the WebSocket has its stream");
-        plane.Connect().Say(HttpPlane.Get);
-        LoopbackPlane.Until(() => plane.S1.Sessions == 2, "the other request has its stream");
+        ProxyFixture.WaitUntil(() => plane.S1.Sessions == 1, "the WebSocket has its stream");
+        plane.Connect().SendText(HttpProxyFixture.Get);
+        ProxyFixture.WaitUntil(() => plane.S1.Sessions == 2, "the other request has its stream");
 
-        var server = FrameClient.Of(socket, (Http2Setting.EnableConnectProtocol, 1));
+        var server = Http2TestPeer.ForServer(socket, (Http2Setting.EnableConnectProtocol, 1));
 
         Assert.StartsWith("HEADERS 3 end :method=GET", server.Next());
         Assert.StartsWith("HEADERS 5 :method=CONNECT", server.Next());
@@ -83,11 +83,11 @@ public sealed class HeaderFramingTests
     public void Request_with_content_length_keeps_its_trailers()
     {
         using var call = new Http2Call();
-        call.Client.Ask(3, isEnd: false, "content-length=2");
-        call.Client.Say(3, "hi");
+        call.Client.SendRequest(3, isEnd: false, "content-length=2");
+        call.Client.SendData(3, "hi");
         call.Client.SendHeaders(3, isEnd: true, "x-sum=1", "x-forwarded-for=10.0.0.1");
         Assert.StartsWith("HEADERS 3 :method", call.Server.Next());
-        call.Server.Hears("DATA 3 hi", "HEADERS 3 end x-sum=1");
+        call.Server.Expect("DATA 3 hi", "HEADERS 3 end x-sum=1");
     }
 
     [Fact]
@@ -95,22 +95,22 @@ public sealed class HeaderFramingTests
     {
         using var call = new Http2Call(isEnd: true);
         call.Respond(1, "content-length=2");
-        call.Server.Say(1, "ok");
-        call.Client.Hears("DATA 1 ok");
+        call.Server.SendData(1, "ok");
+        call.Client.Expect("DATA 1 ok");
         call.Server.Reset(1, Http2Error.Internal);
-        call.Client.Hears("RST_STREAM 1 Internal");
+        call.Client.Expect("RST_STREAM 1 Internal");
     }
 
     [Fact]
     public void Long_trailers_are_dropped_for_an_http1_client()
     {
-        using var plane = new HttpPlane(pool: Http2Call.Pool);
+        using var plane = new HttpProxyFixture(pool: Http2Call.Pool);
         var client = plane.Connect();
-        client.Say(HttpPlane.Get);
-        var server = FrameClient.Of(plane.Accept());
+        client.SendText(HttpProxyFixture.Get);
+        var server = Http2TestPeer.ForServer(plane.Accept());
         server.Next();
         server.SendHeaders(1, isEnd: false, ":status=200");
         server.SendHeaders(1, isEnd: true, $"x={new string('m', 8000)}");
-        client.Hears("HTTP/1.1 200 \r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n");
+        client.Expect("HTTP/1.1 200 \r\ntransfer-encoding: chunked\r\n\r\n0\r\n\r\n");
     }
 }

@@ -4,7 +4,7 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Tests.Proxy.Http2;
 
-/// <summary>Busy or quiet peers that the flood limits and timeouts must leave alone.</summary>
+/// <summary>Tests busy or quiet peers that must not trigger the flood limits and timeouts.</summary>
 public sealed class HonestPeerTests
 {
     // Twice the burst that a peer may send without other traffic.
@@ -19,11 +19,11 @@ public sealed class HonestPeerTests
         call.Respond();
         for (var i = 0; i < Many; i++)
         {
-            call.Client.Say(1, "a");
-            call.Server.Hears("DATA 1 a");
+            call.Client.SendData(1, "a");
+            call.Server.Expect("DATA 1 a");
             call.Server.Ping();
-            call.Server.Say(1, "b");
-            call.Client.Hears("DATA 1 b");
+            call.Server.SendData(1, "b");
+            call.Client.Expect("DATA 1 b");
             call.Client.Ping();
         }
     }
@@ -40,7 +40,7 @@ public sealed class HonestPeerTests
             else
                 call.Server.Ping();
             call.Client.Reset(stream, Http2Error.Cancel);
-            call.Server.Hears($"RST_STREAM {stream} Cancel");
+            call.Server.Expect($"RST_STREAM {stream} Cancel");
         }
 
         call.Respond();
@@ -55,7 +55,7 @@ public sealed class HonestPeerTests
             call.Open(stream);
             call.Respond(stream);
             call.Server.Reset(stream, Http2Error.Internal);
-            call.Client.Hears($"RST_STREAM {stream} Internal");
+            call.Client.Expect($"RST_STREAM {stream} Internal");
         }
 
         call.Respond();
@@ -70,11 +70,11 @@ public sealed class HonestPeerTests
             call.Open(stream);
             call.Server.Ping();
             call.Client.Reset(stream, Http2Error.Cancel);
-            call.Server.Hears($"RST_STREAM {stream} Cancel");
+            call.Server.Expect($"RST_STREAM {stream} Cancel");
         }
 
         for (var i = 0; i < Many; i++)
-            call.Server.Say(3 + (2 * (i % 100)), "late");
+            call.Server.SendData(3 + (2 * (i % 100)), "late");
         call.Server.Ping();
         call.Respond();
     }
@@ -87,9 +87,9 @@ public sealed class HonestPeerTests
             call.Open(stream);
         for (var stream = 201; stream < 2 * Many; stream += 2)
         {
-            call.Client.Ask(stream, isEnd: false, Http2Call.Request);
-            call.Client.Say(stream, "body");
-            call.Client.Hears($"RST_STREAM {stream} RefusedStream");
+            call.Client.SendRequest(stream, isEnd: false, Http2Call.Request);
+            call.Client.SendData(stream, "body");
+            call.Client.Expect($"RST_STREAM {stream} RefusedStream");
         }
 
         call.Respond();
@@ -100,12 +100,12 @@ public sealed class HonestPeerTests
     {
         using var call = new Http2Call();
         call.Plane.Plane.CloseFrontend("www");
-        call.Client.Hears("GOAWAY None", "GOAWAY None");
+        call.Client.Expect("GOAWAY None", "GOAWAY None");
 
-        call.Client.Ask(3, isEnd: false, Http2Call.Request);
-        call.Client.Say(3, "body");
+        call.Client.SendRequest(3, isEnd: false, Http2Call.Request);
+        call.Client.SendData(3, "body");
 
-        call.Client.Hears("RST_STREAM 3 RefusedStream");
+        call.Client.Expect("RST_STREAM 3 RefusedStream");
         call.Respond();
     }
 
@@ -118,9 +118,9 @@ public sealed class HonestPeerTests
         call.Server.SendHeaders(3, isEnd: true, ":status=200", oversized);
         Assert.StartsWith("HEADERS 3 :status=502", call.Client.Next());
         Assert.StartsWith("DATA 3 end", call.Client.Next());
-        call.Client.Hears("RST_STREAM 3 None");
+        call.Client.Expect("RST_STREAM 3 None");
 
-        call.Client.Ask(5, isEnd: true, oversized);
+        call.Client.SendRequest(5, isEnd: true, oversized);
         Assert.StartsWith("HEADERS 5 :status=431", call.Client.Next());
         Assert.StartsWith("DATA 5 end", call.Client.Next());
         call.Respond();
@@ -133,15 +133,15 @@ public sealed class HonestPeerTests
     [InlineData(true, true)]
     public async Task Quiet_grpc_call_outlasts_the_client_and_server_timeouts(bool isRequestComplete, bool hasResponseBegun)
     {
-        var timeouts = new TrafficTimeouts(LoopbackPlane.Patience, Short, Short) { Tunnel = TimeSpan.FromHours(1) };
+        var timeouts = new TrafficTimeouts(ProxyFixture.TestTimeout, Short, Short) { Tunnel = TimeSpan.FromHours(1) };
         using var call = new Http2Call(isRequestComplete, timeouts);
         if (hasResponseBegun)
             call.Respond();
         await Task.Delay(2 * Short);
         if (!hasResponseBegun)
             call.Respond();
-        call.Server.Say(1, "event");
-        call.Client.Hears("DATA 1 event");
+        call.Server.SendData(1, "event");
+        call.Client.Expect("DATA 1 event");
     }
 
     [Theory]
@@ -151,9 +151,9 @@ public sealed class HonestPeerTests
     public void Tunnel_timeout_ends_a_quiet_event_stream_and_no_other_response(string type, bool isTunnel)
     {
         var (server, tunnel) = isTunnel ? (TimeSpan.FromHours(1), Short * 5) : (Short * 5, TimeSpan.FromHours(1));
-        var timeouts = new TrafficTimeouts(LoopbackPlane.Patience, LoopbackPlane.Patience, server) { Tunnel = tunnel };
-        using var plane = new HttpPlane(timeouts: timeouts);
-        plane.Ask().Server.Say($"HTTP/1.1 200 OK\r\nContent-Type: {type}\r\nTransfer-Encoding: chunked\r\n\r\n");
-        Assert.Contains(" sD-- ", plane.Line());
+        var timeouts = new TrafficTimeouts(ProxyFixture.TestTimeout, ProxyFixture.TestTimeout, server) { Tunnel = tunnel };
+        using var plane = new HttpProxyFixture(timeouts: timeouts);
+        plane.StartRequest().Server.SendText($"HTTP/1.1 200 OK\r\nContent-Type: {type}\r\nTransfer-Encoding: chunked\r\n\r\n");
+        Assert.Contains(" sD-- ", plane.NextLogLine());
     }
 }

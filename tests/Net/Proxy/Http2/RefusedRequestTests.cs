@@ -14,45 +14,45 @@ public sealed class RefusedRequestTests
     {
         var body = string.Concat(Enumerable.Range(0, length).Select(i => (char)('a' + (i % 23))));
         var chunks = string.Concat(body.Chunk(1000).Select(part => $"{part.Length:x}\r\n{new string(part)}\r\n"));
-        using var plane = new HttpPlane(pool: Http2Call.Pool);
+        using var plane = new HttpProxyFixture(pool: Http2Call.Pool);
         var client = plane.Connect();
-        client.Say("POST / HTTP/1.1\r\nHost: a\r\n" + (isChunked
+        client.SendText("POST / HTTP/1.1\r\nHost: a\r\n" + (isChunked
             ? $"Transfer-Encoding: chunked\r\n\r\n{chunks}0\r\n\r\n"
             : $"Content-Length: {length}\r\n\r\n{body}"));
-        var first = FrameClient.Of(plane.Accept());
+        var first = Http2TestPeer.ForServer(plane.Accept());
         var head = first.Next();
         first.ReadBody(1, length);
 
         first.Send(FrameType.GoAway, 0, 0, new byte[8]);
 
-        var second = FrameClient.Of(plane.Accept());
-        second.Hears(head);
+        var second = Http2TestPeer.ForServer(plane.Accept());
+        second.Expect(head);
         Assert.Equal(body, second.ReadBody(1, length));
         second.SendHeaders(1, isEnd: true, ":status=204");
-        client.Hears("HTTP/1.1 204 \r\n");
+        client.Expect("HTTP/1.1 204 \r\n");
     }
 
     [Fact]
     public void Refused_call_is_sent_again_and_continues()
     {
         using var call = new Http2Call();
-        call.Client.Say(1, "one");
-        call.Server.Hears("DATA 1 one");
+        call.Client.SendData(1, "one");
+        call.Server.Expect("DATA 1 one");
 
         call.Server.Reset(1, Http2Error.RefusedStream);
 
-        var second = FrameClient.Of(call.Plane.Accept());
+        var second = Http2TestPeer.ForServer(call.Plane.Accept());
         Assert.StartsWith("HEADERS 1 :method=POST", second.Next());
-        second.Hears("DATA 1 one");
-        call.Client.Say(1, "two", isEnd: true);
-        second.Hears("DATA 1 end two");
+        second.Expect("DATA 1 one");
+        call.Client.SendData(1, "two", isEnd: true);
+        second.Expect("DATA 1 end two");
     }
 
     [Fact]
     public void Call_that_the_server_may_have_processed_is_not_sent_again()
     {
         using var call = new Http2Call(isEnd: true);
-        call.Server.Send(FrameType.GoAway, 0, 0, [.. FrameClient.Number(1), .. FrameClient.Number(0)]);
+        call.Server.Send(FrameType.GoAway, 0, 0, [.. Http2TestPeer.Number(1), .. Http2TestPeer.Number(0)]);
         call.Server.Reset(1, Http2Error.Internal);
         Assert.StartsWith("HEADERS 1 :status=502", call.Client.Next());
     }
@@ -64,28 +64,28 @@ public sealed class RefusedRequestTests
         using var call = new Http2Call();
         for (var i = 0; i < 140; i++)
         {
-            call.Client.Say(1, frame);
+            call.Client.SendData(1, frame);
             call.Server.ReadBody(1, frame.Length);
-            call.Server.Send(FrameType.WindowUpdate, 0, 0, FrameClient.Number(16_000));
-            call.Server.Send(FrameType.WindowUpdate, 0, 1, FrameClient.Number(16_000));
+            call.Server.Send(FrameType.WindowUpdate, 0, 0, Http2TestPeer.Number(16_000));
+            call.Server.Send(FrameType.WindowUpdate, 0, 1, Http2TestPeer.Number(16_000));
         }
 
         call.Server.Reset(1, Http2Error.RefusedStream);
 
-        call.Client.Hears("RST_STREAM 1 RefusedStream");
-        LoopbackPlane.Until(() => call.Plane.Plane.Http2Memory.Reserved == 0, "the budget is returned");
+        call.Client.Expect("RST_STREAM 1 RefusedStream");
+        ProxyFixture.WaitUntil(() => call.Plane.Plane.Http2Memory.Reserved == 0, "the budget is returned");
     }
 
     [Fact]
     public void Request_that_is_refused_twice_goes_to_another_server()
     {
-        using var plane = new HttpPlane(pool: Http2Call.Pool, servers: 2);
-        plane.Connect().Say(HttpPlane.Post);
+        using var plane = new HttpProxyFixture(pool: Http2Call.Pool, servers: 2);
+        plane.Connect().SendText(HttpProxyFixture.Post);
         foreach (var index in new[] { 0, 0, 1 })
         {
-            var server = FrameClient.Of(plane.Accept(index));
+            var server = Http2TestPeer.ForServer(plane.Accept(index));
             Assert.StartsWith("HEADERS 1 :method=POST", server.Next());
-            server.Hears("DATA 1 end hi");
+            server.Expect("DATA 1 end hi");
             server.Reset(1, Http2Error.RefusedStream);
         }
     }
@@ -93,23 +93,23 @@ public sealed class RefusedRequestTests
     [Fact]
     public void Slow_client_gets_a_complete_response_after_the_server_has_closed()
     {
-        using var plane = new HttpPlane(pool: Http2Call.Pool);
-        var client = new FrameClient(plane.Connect(), (Http2Setting.InitialWindowSize, 0));
-        client.Ask(1, isEnd: true);
+        using var plane = new HttpProxyFixture(pool: Http2Call.Pool);
+        var client = new Http2TestPeer(plane.Connect(), (Http2Setting.InitialWindowSize, 0));
+        client.SendRequest(1, isEnd: true);
         var socket = plane.Accept();
-        var server = FrameClient.Of(socket);
+        var server = Http2TestPeer.ForServer(socket);
         server.Next();
         server.SendHeaders(1, isEnd: false, ":status=200");
-        server.Say(1, "one");
-        server.Say(1, "two");
+        server.SendData(1, "one");
+        server.SendData(1, "two");
         server.SendHeaders(1, isEnd: true, "grpc-status=0");
         socket.Shutdown(System.Net.Sockets.SocketShutdown.Send);
-        server.Hears("GOAWAY None");
+        server.Expect("GOAWAY None");
 
-        client.Send(FrameType.WindowUpdate, 0, 1, FrameClient.Number(100));
+        client.Send(FrameType.WindowUpdate, 0, 1, Http2TestPeer.Number(100));
 
-        client.Hears("HEADERS 1 :status=200");
+        client.Expect("HEADERS 1 :status=200");
         Assert.Equal("onetwo", client.ReadBody(1, 6));
-        client.Hears("HEADERS 1 end grpc-status=0");
+        client.Expect("HEADERS 1 end grpc-status=0");
     }
 }

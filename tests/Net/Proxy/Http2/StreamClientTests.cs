@@ -8,7 +8,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Proxy.Http2;
 
-/// <summary>.NET's own client of HTTP/2, with many requests at once.</summary>
+/// <summary>Tests with .NET's HTTP/2 client and many concurrent requests.</summary>
 public sealed class StreamClientTests
 {
     [Theory]
@@ -17,62 +17,62 @@ public sealed class StreamClientTests
     [InlineData(8, 3_000_000)]
     public async Task Bodies_pass_both_ways_in_many_streams_at_once(int streams, int size)
     {
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings());
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
         var listener = plane.Listen();
         // The test ends with the last connection to the server.
-        plane.Plane.ReplacePool(LoopbackPlane.Pool(0, listener) with { Http = new HttpPoolSettings { IdleTimeout = TimeSpan.FromMilliseconds(100) } });
+        plane.Plane.ReplacePool(ProxyFixture.Pool(0, listener) with { Http = new HttpPoolSettings { IdleTimeout = TimeSpan.FromMilliseconds(100) } });
         using var stop = new CancellationTokenSource();
-        var server = OwnThread.Run(() => Echo(listener, stop.Token));
+        var server = DedicatedThread.Run(() => Echo(listener, stop.Token));
         using var client = new HttpClient(new SocketsHttpHandler { EnableMultipleHttp2Connections = false })
         {
             BaseAddress = new Uri($"http://{plane.Endpoint}"),
             DefaultRequestVersion = HttpVersion.Version20,
             DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Timeout = LoopbackPlane.Patience,
+            Timeout = ProxyFixture.TestTimeout,
         };
 
         await Task.WhenAll(Enumerable.Range(0, streams).Select(async i =>
         {
             var body = new byte[size];
             new Random(i).NextBytes(body);
-            using var answer = await client.PostAsync($"/{i}", new ByteArrayContent(body));
-            Assert.Equal(body, await answer.Content.ReadAsByteArrayAsync());
+            using var response = await client.PostAsync($"/{i}", new ByteArrayContent(body));
+            Assert.Equal(body, await response.Content.ReadAsByteArrayAsync());
         }));
 
         Assert.Equal(1, plane.Www.Total);
-        LoopbackPlane.Until(() => plane.Www.Requests == streams, "all are counted");
+        ProxyFixture.WaitUntil(() => plane.Www.Requests == streams, "all are counted");
         await stop.CancelAsync();
         await server;
     }
 
-    /// <summary>Through two proxies, which speak HTTP/2 inside TLS with each other as well.</summary>
+    /// <summary>Goes through two proxies, which also use HTTP/2 over TLS with each other.</summary>
     [Fact]
-    public async Task Tls_agrees_on_http2_with_clients_and_with_servers()
+    public async Task Alpn_negotiates_http2_with_clients_and_servers()
     {
-        using var authority = new TestAuthority();
+        using var authority = new TestCa();
         var tls = new TlsBindSettings([authority.ForBind("localhost")], ["h2", "http/1.1"], TlsVersion.Tls12, null, false);
-        using var behind = new LoopbackPlane(loops: 1, http: new HttpSettings(), tls: tls, logs: 1);
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings(), tls: tls);
-        plane.Plane.ReplacePool(new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", behind.Endpoint, 100)])
+        using var upstream = new ProxyFixture(loops: 1, http: new HttpSettings(), tls: tls, logSampling: 1);
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings(), tls: tls);
+        plane.Plane.ReplacePool(new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", upstream.Endpoint, 100)])
         {
-            Http = new HttpPoolSettings { SpeaksHttp2 = true },
+            Http = new HttpPoolSettings { UsesHttp2 = true },
             Tls = new TlsServerSettings("localhost", true, authority.CaFile) { Protocols = ["h2"] },
         });
-        var listener = behind.Listen();
-        behind.Plane.ReplacePool(LoopbackPlane.Pool(0, listener) with { Http = new HttpPoolSettings { IdleTimeout = TimeSpan.FromMilliseconds(100) } });
+        var listener = upstream.Listen();
+        upstream.Plane.ReplacePool(ProxyFixture.Pool(0, listener) with { Http = new HttpPoolSettings { IdleTimeout = TimeSpan.FromMilliseconds(100) } });
         using var stop = new CancellationTokenSource();
-        var server = OwnThread.Run(() => Echo(listener, stop.Token));
+        var server = DedicatedThread.Run(() => Echo(listener, stop.Token));
         using var handler = new SocketsHttpHandler();
         handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, _) => true;
-        using var client = new HttpClient(handler) { DefaultRequestVersion = HttpVersion.Version20, Timeout = LoopbackPlane.Patience };
+        using var client = new HttpClient(handler) { DefaultRequestVersion = HttpVersion.Version20, Timeout = ProxyFixture.TestTimeout };
 
         var body = new byte[300_000];
         new Random(1).NextBytes(body);
-        using var answer = await client.PostAsync($"https://{plane.Endpoint}/", new ByteArrayContent(body));
+        using var response = await client.PostAsync($"https://{plane.Endpoint}/", new ByteArrayContent(body));
 
-        Assert.Equal(HttpVersion.Version20, answer.Version);
-        Assert.Equal(body, await answer.Content.ReadAsByteArrayAsync());
-        Assert.EndsWith($"\"POST https://{plane.Endpoint}/ HTTP/2.0\"", behind.Line());
+        Assert.Equal(HttpVersion.Version20, response.Version);
+        Assert.Equal(body, await response.Content.ReadAsByteArrayAsync());
+        Assert.EndsWith($"\"POST https://{plane.Endpoint}/ HTTP/2.0\"", upstream.NextLogLine());
         await stop.CancelAsync();
         await server;
     }
@@ -80,9 +80,9 @@ public sealed class StreamClientTests
     [Fact]
     public void Client_that_negotiated_http2_gets_goaway_for_an_invalid_preface()
     {
-        using var authority = new TestAuthority();
+        using var authority = new TestCa();
         var tls = new TlsBindSettings([authority.ForBind("localhost")], ["h2", "http/1.1"], TlsVersion.Tls12, null, false);
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings(), tls: tls);
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings(), tls: tls);
         using var client = new SslStream(new NetworkStream(plane.Connect(), ownsSocket: true));
         client.AuthenticateAsClient(new SslClientAuthenticationOptions
         {
@@ -97,7 +97,7 @@ public sealed class StreamClientTests
         Assert.EndsWith("\a\0\0\0\0\0\0\0\0\0\0\0\0\u0001", reader.ReadToEnd());
     }
 
-    /// <summary>Answers each request with its body, on a thread for each connection.</summary>
+    /// <summary>Responds to each request with its body, using one thread per connection.</summary>
     private static void Echo(Socket listener, CancellationToken stop)
     {
         var all = new List<Task>();
@@ -106,7 +106,7 @@ public sealed class StreamClientTests
             if (!listener.Poll(TimeSpan.FromMilliseconds(20), SelectMode.SelectRead))
                 continue;
             var socket = listener.Accept();
-            all.Add(OwnThread.Run(() => Serve(socket)));
+            all.Add(DedicatedThread.Run(() => Serve(socket)));
         }
 
         Task.WaitAll([.. all], CancellationToken.None);

@@ -6,7 +6,7 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Tests.Proxy.Http2;
 
-/// <summary>How connections of HTTP/2 end, and streams that are tunnels.</summary>
+/// <summary>Tests how HTTP/2 connections close, and tunnel streams.</summary>
 public sealed class StreamEndTests
 {
     private const string Ok = "HEADERS 1 :status=200 content-length=2";
@@ -15,125 +15,125 @@ public sealed class StreamEndTests
     [Fact]
     public void Client_of_a_closed_frontend_loses_no_request()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true);
         using var server = plane.Accept();
-        server.Hears(HttpPlane.Get);
+        server.Expect(HttpProxyFixture.Get);
         plane.Plane.CloseFrontend("www");
-        client.Hears("GOAWAY None");
+        client.Expect("GOAWAY None");
 
-        // It was begun before the client heard of that.
-        client.Ask(3, isEnd: true);
+        // The client started this request before it received the GOAWAY.
+        client.SendRequest(3, isEnd: true);
         using var other = plane.Accept();
-        other.Hears(HttpPlane.Get);
-        other.Say(HttpPlane.Ok);
-        client.Hears("HEADERS 3 :status=200 content-length=2", "DATA 3 end ok", "GOAWAY None");
+        other.Expect(HttpProxyFixture.Get);
+        other.SendText(HttpProxyFixture.Ok);
+        client.Expect("HEADERS 3 :status=200 content-length=2", "DATA 3 end ok", "GOAWAY None");
 
-        // Its answer was under way all the time.
-        server.Say(HttpPlane.Ok);
-        client.Hears(Ok, "DATA 1 end ok", "end");
+        // The first response was pending the whole time.
+        server.SendText(HttpProxyFixture.Ok);
+        client.Expect(Ok, "DATA 1 end ok", "end");
     }
 
     [Fact]
-    public void Client_of_a_node_that_stops_is_told_with_its_next_request()
+    public void Stopping_node_sends_goaway_on_the_next_request()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
         plane.SetStopping(true);
-        client.Ask(1, isEnd: true);
+        client.SendRequest(1, isEnd: true);
         using var server = plane.Accept();
-        server.Hears(HttpPlane.Get);
-        server.Say(HttpPlane.Ok);
-        client.Hears("GOAWAY None", Ok, "DATA 1 end ok", "GOAWAY None", "end");
+        server.Expect(HttpProxyFixture.Get);
+        server.SendText(HttpProxyFixture.Ok);
+        client.Expect("GOAWAY None", Ok, "DATA 1 end ok", "GOAWAY None", "end");
     }
 
     [Theory]
     [InlineData(false, SessionOutcome.RequestTimeout)]
     [InlineData(true, SessionOutcome.ClientClosed)]
-    public void Idle_connection_ends_after_its_time(bool asks, SessionOutcome outcome)
+    public void Idle_connection_closes_after_its_timeout(bool sendsRequest, SessionOutcome outcome)
     {
-        using var plane = new HttpPlane(new HttpSettings { KeepAliveTimeout = TimeSpan.FromMilliseconds(200) });
-        var client = new FrameClient(plane.Connect());
-        if (asks)
+        using var plane = new HttpProxyFixture(new HttpSettings { KeepAliveTimeout = TimeSpan.FromMilliseconds(200) });
+        var client = new Http2TestPeer(plane.Connect());
+        if (sendsRequest)
         {
-            client.Ask(1, isEnd: true);
+            client.SendRequest(1, isEnd: true);
             using var server = plane.Accept();
-            server.Hears(HttpPlane.Get);
-            server.Say(HttpPlane.Ok);
-            client.Hears(Ok, "DATA 1 end ok");
+            server.Expect(HttpProxyFixture.Get);
+            server.SendText(HttpProxyFixture.Ok);
+            client.Expect(Ok, "DATA 1 end ok");
         }
 
-        client.Hears("GOAWAY None", "end");
-        plane.EndsWith(outcome);
+        client.Expect("GOAWAY None", "end");
+        plane.AssertOutcome(outcome);
     }
 
     [Fact]
-    public void Client_that_takes_nothing_loses_its_answer_after_its_time()
+    public void Client_with_a_zero_window_is_reset_after_the_client_timeout()
     {
-        var timeouts = new TrafficTimeouts(LoopbackPlane.Patience, TimeSpan.FromMilliseconds(300), LoopbackPlane.Patience);
-        using var plane = new HttpPlane(timeouts: timeouts);
-        var client = new FrameClient(plane.Connect(), (Http2Setting.InitialWindowSize, 0));
-        client.Ask(1, isEnd: true);
+        var timeouts = new TrafficTimeouts(ProxyFixture.TestTimeout, TimeSpan.FromMilliseconds(300), ProxyFixture.TestTimeout);
+        using var plane = new HttpProxyFixture(timeouts: timeouts);
+        var client = new Http2TestPeer(plane.Connect(), (Http2Setting.InitialWindowSize, 0));
+        client.SendRequest(1, isEnd: true);
         using var server = plane.Accept();
-        server.Hears(HttpPlane.Get);
-        server.Say(HttpPlane.Ok);
-        client.Hears(Ok, "RST_STREAM 1 Internal");
-        Assert.Contains(" cD-- ", plane.Line());
+        server.Expect(HttpProxyFixture.Get);
+        server.SendText(HttpProxyFixture.Ok);
+        client.Expect(Ok, "RST_STREAM 1 Internal");
+        Assert.Contains(" cD-- ", plane.NextLogLine());
     }
 
     [Fact]
     public void WebSocket_passes_in_a_stream()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: false, WebSocket);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: false, WebSocket);
         using var server = plane.Accept();
-        server.Hears("GET /chat HTTP/1.1\r\nHost: a\r\n");
+        server.Expect("GET /chat HTTP/1.1\r\nHost: a\r\n");
         const string rest = "upgrade: websocket\r\nsec-websocket-key: 0123456789012345678901==\r\nsec-websocket-version: 13\r\nConnection: upgrade\r\n\r\n";
-        Assert.EndsWith("==\r\nsec-websocket-version: 13\r\nConnection: upgrade\r\n\r\n", System.Text.Encoding.Latin1.GetString(server.HearsBytes(rest.Length)));
-        server.Say("HTTP/1.1 101 Switching\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: x\r\n\r\nhello");
-        client.Hears("HEADERS 1 :status=200", "DATA 1 hello");
+        Assert.EndsWith("==\r\nsec-websocket-version: 13\r\nConnection: upgrade\r\n\r\n", System.Text.Encoding.Latin1.GetString(server.ReceiveExactly(rest.Length)));
+        server.SendText("HTTP/1.1 101 Switching\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: x\r\n\r\nhello");
+        client.Expect("HEADERS 1 :status=200", "DATA 1 hello");
 
-        client.Say(1, "anything");
-        server.Hears("anything");
-        server.Say("back");
-        client.Hears("DATA 1 back");
-        client.Say(1, "last words", isEnd: true);
-        server.Hears("last words");
-        server.HearsTheEnd();
+        client.SendData(1, "anything");
+        server.Expect("anything");
+        server.SendText("back");
+        client.Expect("DATA 1 back");
+        client.SendData(1, "last words", isEnd: true);
+        server.Expect("last words");
+        server.ExpectEof();
         server.Dispose();
-        client.Hears("DATA 1 end");
+        client.Expect("DATA 1 end");
     }
 
     [Fact]
-    public void Server_may_answer_the_goodbye_of_a_websocket_before_it_hears_the_end()
+    public void Websocket_half_close_is_delayed_so_the_server_can_reply()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: false, WebSocket);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: false, WebSocket);
         using var server = plane.Accept();
-        server.HearsBytes(1);
-        server.Say("HTTP/1.1 101 Switching\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n");
-        client.Hears("HEADERS 1 :status=200");
+        server.ReceiveExactly(1);
+        server.SendText("HTTP/1.1 101 Switching\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n");
+        client.Expect("HEADERS 1 :status=200");
 
         var begun = Stopwatch.GetTimestamp();
-        client.Say(1, "bye", isEnd: true);
-        server.HearsAll();
+        client.SendData(1, "bye", isEnd: true);
+        server.ReceiveToEnd();
         Assert.InRange(Stopwatch.GetElapsedTime(begun), TimeSpan.FromSeconds(1), TimeSpan.MaxValue);
-        server.Say("bye");
-        client.Hears("DATA 1 bye");
+        server.SendText("bye");
+        client.Expect("DATA 1 bye");
     }
 
     [Fact]
-    public void Page_in_place_of_a_websocket_is_no_success()
+    public void Plain_200_to_a_websocket_request_gives_502()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: false, WebSocket);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: false, WebSocket);
         using var server = plane.Accept();
-        server.HearsBytes(1);
-        server.Say(HttpPlane.Ok);
+        server.ReceiveExactly(1);
+        server.SendText(HttpProxyFixture.Ok);
         Assert.StartsWith("HEADERS 1 :status=502 ", client.Next());
     }
 }

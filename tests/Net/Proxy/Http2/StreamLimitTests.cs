@@ -3,7 +3,7 @@ using HaActors.Net.Tests.Proxy.Http;
 
 namespace HaActors.Net.Tests.Proxy.Http2;
 
-/// <summary>Limits on clients that speak HTTP/2: what they refuse are requests, and the connection goes on with the others.</summary>
+/// <summary>Tests limits on HTTP/2 clients. A limit rejects single requests, and the connection keeps serving the others.</summary>
 public sealed class StreamLimitTests
 {
     private static readonly HttpCondition Login = new HttpCondition.Text(HttpSubject.Path, "", HttpMatch.Exact, ["/login"], false);
@@ -19,34 +19,34 @@ public sealed class StreamLimitTests
     [MemberData(nameof(Actions))]
     public void Request_over_a_limit_is_refused_and_the_next_one_is_served(LimitAction then, string frame, string field)
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         plane.Plane.OpenFrontend(plane.Frontend with
         {
             Limits = [new LimitSettings("l", new LimitKey(StickKey.Source), LimitCount.Requests, 0, TimeSpan.FromMinutes(1), then) { When = Login }],
         });
-        var client = new FrameClient(plane.Connect());
+        var client = new Http2TestPeer(plane.Connect());
 
-        client.Ask(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/login");
+        client.SendRequest(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/login");
 
-        var answer = client.Next();
-        Assert.StartsWith(frame, answer);
-        Assert.Contains(field, answer);
-        client.Ask(3, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/");
+        var response = client.Next();
+        Assert.StartsWith(frame, response);
+        Assert.Contains(field, response);
+        client.SendRequest(3, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/");
         var server = plane.Accept();
-        server.Hears("GET / HTTP/1.1\r\n");
+        server.Expect("GET / HTTP/1.1\r\n");
     }
 
     [Fact]
     public void Connection_over_a_limit_has_its_requests_denied()
     {
-        using var plane = new HttpPlane();
+        using var plane = new HttpProxyFixture();
         plane.Plane.OpenFrontend(plane.Frontend with
         {
             Limits = [new LimitSettings("l", new LimitKey(StickKey.Source), LimitCount.OpenConnections, 0, default, new LimitAction.Deny(429))],
         });
-        var client = new FrameClient(plane.Connect());
+        var client = new Http2TestPeer(plane.Connect());
 
-        client.Ask(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/");
+        client.SendRequest(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/");
 
         Assert.StartsWith("HEADERS 1 :status=429", client.Next());
     }

@@ -5,7 +5,7 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Tests.Proxy.Http2;
 
-/// <summary>What a server hears of a request by HTTP/2, and the client of the answer.</summary>
+/// <summary>Tests how HTTP/2 requests reach an HTTP/1 server, and how its responses reach the client.</summary>
 public sealed class StreamRelayTests
 {
     private const string Ok = "HEADERS 1 :status=200 content-length=2";
@@ -17,27 +17,27 @@ public sealed class StreamRelayTests
     [InlineData(":method=GET :scheme=http :authority=b :path=/ cookie=a=1 x=1 cookie=b=2 cookie=c=3", "GET / HTTP/1.1\r\nHost: b\r\ncookie: a=1; b=2; c=3\r\nx: 1\r\n\r\n")]
     [InlineData(":method=OPTIONS :scheme=http :authority=b :path=*", "OPTIONS * HTTP/1.1\r\nhost: b\r\n\r\n")]
     [InlineData(":method=POST :scheme=http :authority=b :path=/", "POST / HTTP/1.1\r\nHost: b\r\ncontent-length: 0\r\n\r\n")]
-    public void Request_reaches_the_server_as_one_of_http1(string fields, string heard)
+    public void Request_is_translated_to_http1(string fields, string expected)
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true, fields.Split(' '));
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true, fields.Split(' '));
         using var server = plane.Accept();
-        server.Hears(heard);
-        server.Say(HttpPlane.Ok);
-        client.Hears(Ok, "DATA 1 end ok");
+        server.Expect(expected);
+        server.SendText(HttpProxyFixture.Ok);
+        client.Expect(Ok, "DATA 1 end ok");
     }
 
     [Fact]
     public void Log_quotes_the_host_as_a_header()
     {
-        using var plane = new HttpPlane(new HttpSettings { RequestCaptures = [new("Host", 64), new("X-A", 64)] });
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=b:81", ":path=/", "x-a=two");
+        using var plane = new HttpProxyFixture(new HttpSettings { RequestCaptures = [new("Host", 64), new("X-A", 64)] });
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=b:81", ":path=/", "x-a=two");
         using var server = plane.Accept();
-        server.Say(HttpPlane.Ok);
+        server.SendText(HttpProxyFixture.Ok);
 
-        Assert.EndsWith(" {b:81|two} \"GET http://b:81/ HTTP/2.0\"", plane.Line());
+        Assert.EndsWith(" {b:81|two} \"GET http://b:81/ HTTP/2.0\"", plane.NextLogLine());
     }
 
     [Theory]
@@ -57,17 +57,17 @@ public sealed class StreamRelayTests
     [InlineData(":method=GET :scheme=http :authority=a :path=/ te=gzip")]
     [InlineData(":method=GET :scheme=http :authority=a :path=/ host=b")]
     [InlineData(":method=GET :scheme=http :authority=a :path=/ content-length=1")]
-    public void Malformed_request_ends_its_stream_and_reaches_nobody(string fields)
+    public void Malformed_request_resets_its_stream_and_reaches_no_server(string fields)
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true, System.Text.RegularExpressions.Regex.Split(fields, " (?=[^ ]*=)"));
-        client.Hears("RST_STREAM 1 Protocol");
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true, System.Text.RegularExpressions.Regex.Split(fields, " (?=[^ ]*=)"));
+        client.Expect("RST_STREAM 1 Protocol");
         Assert.False(plane.Listeners[0].Poll(0, SelectMode.SelectRead), "a server was connected to");
 
-        client.Ask(3, isEnd: true);
+        client.SendRequest(3, isEnd: true);
         using var server = plane.Accept();
-        server.Hears("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+        server.Expect("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
     }
 
     [Theory]
@@ -75,30 +75,30 @@ public sealed class StreamRelayTests
     [InlineData("x=1", "x: 1\r\ntransfer-encoding: chunked\r\n\r\n", "5\r\nhello\r\n0\r\n\r\n")]
     public void Body_of_a_request_passes_with_or_without_length(string field, string fields, string body)
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: false, ":method=POST", ":scheme=http", ":authority=a", ":path=/", field);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: false, ":method=POST", ":scheme=http", ":authority=a", ":path=/", field);
         using var server = plane.Accept();
-        server.Hears($"POST / HTTP/1.1\r\nHost: a\r\n{(field[0] == 'c' ? fields.ToLowerInvariant() : fields)}");
-        client.Say(1, "hello", isEnd: true);
-        server.Hears(body);
-        server.Say(HttpPlane.Ok);
-        client.Hears(Ok, "DATA 1 end ok");
+        server.Expect($"POST / HTTP/1.1\r\nHost: a\r\n{(field[0] == 'c' ? fields.ToLowerInvariant() : fields)}");
+        client.SendData(1, "hello", isEnd: true);
+        server.Expect(body);
+        server.SendText(HttpProxyFixture.Ok);
+        client.Expect(Ok, "DATA 1 end ok");
     }
 
     [Fact]
     public void Trailers_pass_both_ways()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: false);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: false);
         using var server = plane.Accept();
-        server.Hears("GET / HTTP/1.1\r\nHost: a\r\ntransfer-encoding: chunked\r\n\r\n");
-        client.Say(1, "abc");
-        client.Send(FrameType.Headers, FrameFlags.EndHeaders | FrameFlags.EndStream, 1, FrameClient.Block("x-sum=1"));
-        server.Hears("3\r\nabc\r\n0\r\nx-sum: 1\r\n\r\n");
-        server.Say("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nGrpc-Status: 0\r\n\r\n");
-        client.Hears("HEADERS 1 :status=200", "DATA 1 ok", "HEADERS 1 end grpc-status=0");
+        server.Expect("GET / HTTP/1.1\r\nHost: a\r\ntransfer-encoding: chunked\r\n\r\n");
+        client.SendData(1, "abc");
+        client.Send(FrameType.Headers, FrameFlags.EndHeaders | FrameFlags.EndStream, 1, Http2TestPeer.Block("x-sum=1"));
+        server.Expect("3\r\nabc\r\n0\r\nx-sum: 1\r\n\r\n");
+        server.SendText("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nGrpc-Status: 0\r\n\r\n");
+        client.Expect("HEADERS 1 :status=200", "DATA 1 ok", "HEADERS 1 end grpc-status=0");
     }
 
     [Theory]
@@ -108,126 +108,126 @@ public sealed class StreamRelayTests
     [InlineData("HEAD", "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n", "HEADERS 1 end :status=200")]
     [InlineData("GET", "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: X\r\nX: 1\r\nKeep-Alive: 3\r\n\r\n", "HEADERS 1 end :status=200 content-length=0")]
     [InlineData("GET", "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n", "HEADERS 1 :status=200", "DATA 1 end abc")]
-    [InlineData("GET", "HTTP/1.1 103 Early\r\nLink: x\r\n\r\n" + HttpPlane.Ok, "HEADERS 1 :status=103 link=x", Ok, "DATA 1 end ok")]
-    public void Answer_reaches_the_client_in_frames(string method, string answer, params string[] frames)
+    [InlineData("GET", "HTTP/1.1 103 Early\r\nLink: x\r\n\r\n" + HttpProxyFixture.Ok, "HEADERS 1 :status=103 link=x", Ok, "DATA 1 end ok")]
+    public void Response_is_translated_to_frames(string method, string response, params string[] frames)
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true, $":method={method}", ":scheme=http", ":authority=a", ":path=/");
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true, $":method={method}", ":scheme=http", ":authority=a", ":path=/");
         using var server = plane.Accept();
-        server.Hears($"{method} / HTTP/1.1\r\nHost: a\r\n\r\n");
-        server.Say(answer);
-        client.Hears(frames);
+        server.Expect($"{method} / HTTP/1.1\r\nHost: a\r\n\r\n");
+        server.SendText(response);
+        client.Expect(frames);
 
-        client.Ask(3, isEnd: true);
-        server.Hears(HttpPlane.Get);
+        client.SendRequest(3, isEnd: true);
+        server.Expect(HttpProxyFixture.Get);
     }
 
     [Fact]
-    public void Answer_without_length_ends_with_the_connection_of_the_server()
+    public void Response_without_length_ends_when_the_server_closes()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true);
         using (var server = plane.Accept())
         {
-            server.Hears(HttpPlane.Get);
-            server.Say("HTTP/1.1 200 OK\r\n\r\n");
-            client.Hears("HEADERS 1 :status=200");
-            server.Say("all of it");
-            client.Hears("DATA 1 all of it");
+            server.Expect(HttpProxyFixture.Get);
+            server.SendText("HTTP/1.1 200 OK\r\n\r\n");
+            client.Expect("HEADERS 1 :status=200");
+            server.SendText("all of it");
+            client.Expect("DATA 1 all of it");
         }
 
-        client.Hears("DATA 1 end");
+        client.Expect("DATA 1 end");
     }
 
     [Fact]
-    public void Answer_that_breaks_off_never_looks_whole()
+    public void Truncated_response_resets_the_stream()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true);
         using (var server = plane.Accept())
         {
-            server.Hears(HttpPlane.Get);
-            server.Say("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nab");
-            client.Hears("HEADERS 1 :status=200 content-length=5", "DATA 1 ab");
+            server.Expect(HttpProxyFixture.Get);
+            server.SendText("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nab");
+            client.Expect("HEADERS 1 :status=200 content-length=5", "DATA 1 ab");
         }
 
-        client.Hears("RST_STREAM 1 Internal");
+        client.Expect("RST_STREAM 1 Internal");
     }
 
     [Fact]
-    public void Requests_are_logged_and_counted_as_those_of_http2()
+    public void Requests_are_logged_as_http2_and_counted()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true);
         using var server = plane.Accept();
-        server.Hears(HttpPlane.Get);
-        server.Say(HttpPlane.Ok);
-        client.Hears(Ok, "DATA 1 end ok");
+        server.Expect(HttpProxyFixture.Get);
+        server.SendText(HttpProxyFixture.Ok);
+        client.Expect(Ok, "DATA 1 end ok");
 
-        Assert.EndsWith("\"GET http://a/ HTTP/2.0\"", plane.Line());
-        LoopbackPlane.Until(() => plane.Www is { Requests: 1, Total: 1, Sessions: 1 }, "the request is counted, its connection goes on");
+        Assert.EndsWith("\"GET http://a/ HTTP/2.0\"", plane.NextLogLine());
+        ProxyFixture.WaitUntil(() => plane.Www is { Requests: 1, Total: 1, Sessions: 1 }, "the request is counted, its connection goes on");
     }
 
     [Fact]
-    public void Client_that_takes_nothing_of_one_answer_gets_others()
+    public void Stalled_stream_does_not_block_other_streams()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect(), (Http2Setting.InitialWindowSize, 3));
-        client.Ask(1, isEnd: true);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect(), (Http2Setting.InitialWindowSize, 3));
+        client.SendRequest(1, isEnd: true);
         using var first = plane.Accept();
-        first.Hears(HttpPlane.Get);
-        first.Say("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello");
-        client.Hears("HEADERS 1 :status=200 content-length=5", "DATA 1 hel");
-        client.Ask(3, isEnd: true);
+        first.Expect(HttpProxyFixture.Get);
+        first.SendText("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello");
+        client.Expect("HEADERS 1 :status=200 content-length=5", "DATA 1 hel");
+        client.SendRequest(3, isEnd: true);
         using var second = plane.Accept();
-        second.Hears(HttpPlane.Get);
-        second.Say(HttpPlane.Ok);
-        client.Hears("HEADERS 3 :status=200 content-length=2", "DATA 3 end ok");
+        second.Expect(HttpProxyFixture.Get);
+        second.SendText(HttpProxyFixture.Ok);
+        client.Expect("HEADERS 3 :status=200 content-length=2", "DATA 3 end ok");
 
-        client.Send(FrameType.WindowUpdate, 0, 1, FrameClient.Number(9));
-        client.Hears("DATA 1 end lo");
+        client.Send(FrameType.WindowUpdate, 0, 1, Http2TestPeer.Number(9));
+        client.Expect("DATA 1 end lo");
     }
 
     [Fact]
-    public void Client_that_gives_up_a_request_frees_its_server()
+    public void Cancelled_request_releases_its_server_connection()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true);
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true);
         using var server = plane.Accept();
-        server.Hears(HttpPlane.Get);
-        client.Send(FrameType.ResetStream, 0, 1, FrameClient.Number((uint)Http2Error.Cancel));
-        server.HearsAReset();
-        Assert.Contains(" CH-- ", plane.Line());
+        server.Expect(HttpProxyFixture.Get);
+        client.Send(FrameType.ResetStream, 0, 1, Http2TestPeer.Number((uint)Http2Error.Cancel));
+        server.ExpectReset();
+        Assert.Contains(" CH-- ", plane.NextLogLine());
 
         client.Send(FrameType.Ping, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8);
-        client.Hears("Ping Ack 0 0102030405060708");
+        client.Expect("Ping Ack 0 0102030405060708");
     }
 
     [Fact]
-    public void Proxy_answers_in_frames_where_there_is_no_server()
+    public void Backend_without_servers_gives_503_in_frames()
     {
-        using var plane = new HttpPlane(servers: 0);
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true);
+        using var plane = new HttpProxyFixture(servers: 0);
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true);
         Assert.StartsWith("HEADERS 1 :status=503 ", client.Next());
         Assert.StartsWith("DATA 1 end ", client.Next());
     }
 
     [Fact]
-    public void Head_that_is_too_long_is_answered_and_others_go_on()
+    public void Oversized_head_gives_431_and_other_streams_continue()
     {
-        using var plane = new HttpPlane();
-        var client = new FrameClient(plane.Connect());
-        client.Ask(1, isEnd: true, $"x={new string('a', 12_000)}", $"y={new string('a', 12_000)}");
+        using var plane = new HttpProxyFixture();
+        var client = new Http2TestPeer(plane.Connect());
+        client.SendRequest(1, isEnd: true, $"x={new string('a', 12_000)}", $"y={new string('a', 12_000)}");
         Assert.StartsWith("HEADERS 1 :status=431 ", client.Next());
         Assert.StartsWith("DATA 1 end ", client.Next());
-        client.Ask(3, isEnd: true);
+        client.SendRequest(3, isEnd: true);
         using var server = plane.Accept();
-        server.Hears(HttpPlane.Get);
+        server.Expect(HttpProxyFixture.Get);
     }
 }

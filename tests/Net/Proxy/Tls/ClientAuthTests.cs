@@ -13,7 +13,7 @@ public sealed class ClientAuthTests : IDisposable
 {
     private const string Misdirected = "HTTP/1.1 421";
 
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _authority = new();
     private readonly TlsBindSettings _settings;
     private readonly IssuedCertificate _alice;
 
@@ -36,7 +36,7 @@ public sealed class ClientAuthTests : IDisposable
     public void Only_the_listed_names_need_a_certificate(string version)
     {
         using var site = new TlsTestSite(_settings);
-        using var otherCa = new TestAuthority();
+        using var otherCa = new TestCa();
         Assert.Contains(Ok, site.Get($"{version} -servername www.test", "www.test"));
         Assert.Contains(Ok, site.Get($"{version} -servername admin.test {With(_alice)}", "admin.test"));
         Assert.Contains(Ok, site.Get($"{version} -servername admin.test {With(_alice)}", "www.test"));
@@ -66,7 +66,7 @@ public sealed class ClientAuthTests : IDisposable
         {
             using var handler = new SocketsHttpHandler
             {
-                ConnectCallback = (_, _) => new(site.Plane.Tls(_authority, serverName, options =>
+                ConnectCallback = (_, _) => new(site.Plane.ConnectTls(_authority, serverName, options =>
                 {
                     options.ApplicationProtocols = [SslApplicationProtocol.Http2];
                     options.ClientCertificates = [certificate];
@@ -88,8 +88,8 @@ public sealed class ClientAuthTests : IDisposable
     [Fact]
     public void Certificate_for_one_ca_does_not_open_the_names_of_another()
     {
-        using var otherCa = new TestAuthority();
-        using var site = new TlsTestSite(_settings with { ClientAuthorities = otherCa.CaFile, RequiresClientCertificate = true });
+        using var otherCa = new TestCa();
+        using var site = new TlsTestSite(_settings with { ClientCaFile = otherCa.CaFile, RequiresClientCertificate = true });
         var bob = With(otherCa.Issue("bob"));
         Assert.Contains(Ok, site.Get($"-servername www.test {bob}", "www.test"));
         Assert.Contains(Misdirected, site.Get($"-servername www.test {bob}", "admin.test"));
@@ -134,11 +134,11 @@ public sealed class ClientAuthTests : IDisposable
         // On a busy machine the certificate may expire before the first handshake; then try a longer one.
         Assert.Contains([2, 10, 25], seconds =>
         {
-            var certificate = With(_authority.Issue("brief", end: TimeSpan.FromSeconds(seconds)));
+            var certificate = With(_authority.Issue("brief", validFor: TimeSpan.FromSeconds(seconds)));
             return site.Get($"-servername admin.test {certificate} -sess_out {Session}", "admin.test").Contains(Ok);
         });
-        LoopbackPlane.Until(
-            () => Task.Delay(250).Wait(LoopbackPlane.Patience)
+        ProxyFixture.WaitUntil(
+            () => Task.Delay(250).Wait(ProxyFixture.TestTimeout)
                 && site.Get($"-servername admin.test -sess_in {Session}").Contains("certificate required"),
             "a full handshake");
     }
@@ -147,10 +147,10 @@ public sealed class ClientAuthTests : IDisposable
     public void Open_connection_loses_a_name_that_a_reload_protects()
     {
         using var site = new TlsTestSite(_settings with { ClientAuthByName = [] });
-        using var client = site.Plane.Tls(_authority, "admin.test");
+        using var client = site.Plane.ConnectTls(_authority, "admin.test");
         site.Reload(_settings);
-        client.Say("GET / HTTP/1.1\r\nHost: admin.test\r\n\r\n");
-        client.Hears(Misdirected);
+        client.SendText("GET / HTTP/1.1\r\nHost: admin.test\r\n\r\n");
+        client.Expect(Misdirected);
     }
 
     /// <summary>A ClientHello that arrives after inspect-timeout leads to the default backend, whatever name it has.</summary>
@@ -159,20 +159,20 @@ public sealed class ClientAuthTests : IDisposable
     {
         var tls = _settings with
         {
-            ClientAuthorities = _authority.CaFile,
+            ClientCaFile = _authority.CaFile,
             RequiresClientCertificate = true,
             ClientAuthByName = [new(["www.test"], new(null, IsRequired: false))],
         };
-        using var plane = new LoopbackPlane(loops: 1, tls: tls);
+        using var plane = new ProxyFixture(loops: 1, tls: tls);
         var listener = plane.Listen();
-        plane.Use(listener);
+        plane.UseServers(listener);
         plane.Plane.OpenFrontend(
             plane.Frontend with { ServerNames = [new("www.test", "public")], InspectTimeout = TimeSpan.FromMilliseconds(10) });
         using var client = new SslStream(new NetworkStream(plane.Connect(), ownsSocket: true), false, (_, _, _, _) => true);
-        LoopbackPlane.Until(() => plane.Plane.Sessions(new(), 1) is [{ Age.TotalMilliseconds: > 200 }], "the end of the inspection");
+        ProxyFixture.WaitUntil(() => plane.Plane.Sessions(new(), 1) is [{ Age.TotalMilliseconds: > 200 }], "the end of the inspection");
 
         _ = Record.Exception(() => client.AuthenticateAsClient("www.test"));
-        LoopbackPlane.Until(() => plane.Outcome(SessionOutcome.HandshakeFailed) == 1, "the refusal");
+        ProxyFixture.WaitUntil(() => plane.OutcomeCount(SessionOutcome.HandshakeFailed) == 1, "the refusal");
         Assert.False(listener.Poll(0, SelectMode.SelectRead));
     }
 
@@ -181,7 +181,7 @@ public sealed class ClientAuthTests : IDisposable
     {
         var issued = _authority.Issue("localhost");
         using var server = new TlsTestSite(Settings(new TlsCertificate(issued.Certificate, issued.Key, ["localhost"], "")));
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings());
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
 
         void AssertResponse(string crlFile, string fingerprint, string expected)
         {
@@ -192,8 +192,8 @@ public sealed class ClientAuthTests : IDisposable
             });
             plane.Plane.OnEveryLoop((_, _) => { });
             using var client = plane.Connect();
-            client.Say("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-            client.Hears(expected);
+            client.SendText("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+            client.Expect(expected);
         }
 
         AssertResponse(_authority.Revoke(), "empty", Ok);

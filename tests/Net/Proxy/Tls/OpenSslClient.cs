@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace HaActors.Net.Tests.Proxy.Tls;
 
-/// <summary>The program <c>openssl s_client</c>, for what .NET's own TLS cannot ask for.</summary>
+/// <summary>Runs <c>openssl s_client</c>, for options that .NET's TLS client does not support.</summary>
 internal static class OpenSslClient
 {
-    public static Process Connect(LoopbackPlane plane, string options)
+    public static Process Connect(ProxyFixture plane, string options)
     {
         var client = Process.Start(new ProcessStartInfo("openssl", $"s_client -connect {plane.Endpoint} {options}")
         {

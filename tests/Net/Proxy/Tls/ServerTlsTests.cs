@@ -5,17 +5,17 @@ using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Tests.Shared;
-using static HaActors.Net.Tests.Proxy.LoopbackPlane;
+using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Tls;
 
-/// <summary>Servers that speak TLS: nginx, with a certificate that is as it should be, and others that are not.</summary>
+/// <summary>Tests TLS to servers, using nginx with valid and invalid certificates.</summary>
 public sealed class ServerTlsTests : IDisposable
 {
     private const int LargeBody = 3 * 1024 * 1024;
 
-    private readonly TestAuthority _authority = new();
-    private readonly TestAuthority _strangers = new();
+    private readonly TestCa _authority = new();
+    private readonly TestCa _otherCa = new();
     private readonly Dictionary<string, int> _ports = new[] { "good", "expired", "stranger", "othername", "asks", "old", "plain" }.ToDictionary(name => name, _ => FreePort().Port);
     private Process? _nginx;
 
@@ -25,7 +25,7 @@ public sealed class ServerTlsTests : IDisposable
         _nginx?.WaitForExit();
         _nginx?.Dispose();
         _authority.Dispose();
-        _strangers.Dispose();
+        _otherCa.Dispose();
     }
 
     [SkippableTheory]
@@ -34,7 +34,7 @@ public sealed class ServerTlsTests : IDisposable
     public void Requests_reach_the_server_and_its_session_is_resumed(string host)
     {
         StartNginx();
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings());
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
         plane.Plane.ReplacePool(Pool(host, Trust with { Protocols = ["http/1.1"] }, "good") with { Http = new HttpPoolSettings { ServerClose = true } });
 
         var name = host == "localhost" ? host : "-";
@@ -47,7 +47,7 @@ public sealed class ServerTlsTests : IDisposable
     public void Connection_is_kept_for_later_requests()
     {
         StartNginx();
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings());
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
         plane.Plane.ReplacePool(Pool("localhost", Trust, "good"));
         string[] serials = [.. Enumerable.Range(0, 4).Select(_ => Get(plane, "/connection").Split("\r\n\r\n")[1])];
         Assert.Single(serials.Distinct());
@@ -57,22 +57,22 @@ public sealed class ServerTlsTests : IDisposable
     public void Megabytes_and_both_ends_pass_in_mode_tcp()
     {
         StartNginx();
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         plane.Plane.ReplacePool(Pool("localhost", Trust, "good"));
         using var client = plane.Connect();
-        client.Say("GET /large HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-        var answer = client.HearsAll();
+        client.SendText("GET /large HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+        var response = client.ReceiveToEnd();
         client.Dispose();
-        Assert.Equal(LargeBody, answer.Length - answer.IndexOf("\r\n\r\n", StringComparison.Ordinal) - 4);
-        Until(() => plane.Outcome(SessionOutcome.ServerClosed) == 1, "the end");
+        Assert.Equal(LargeBody, response.Length - response.IndexOf("\r\n\r\n", StringComparison.Ordinal) - 4);
+        WaitUntil(() => plane.OutcomeCount(SessionOutcome.ServerClosed) == 1, "the end");
     }
 
     [SkippableFact]
-    public void Client_certificate_is_shown_to_a_server_that_asks()
+    public void Client_certificate_is_sent_when_the_server_requests_it()
     {
         StartNginx();
         var own = _authority.Issue("proxy");
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings());
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
         plane.Plane.ReplacePool(Pool("localhost", Trust, "asks"));
         Assert.StartsWith("HTTP/1.1 400 ", Get(plane));
         plane.Plane.ReplacePool(Pool("localhost", Trust with { Certificate = new TlsCertificate(own.Certificate, own.Key, [], "1") }, "asks"));
@@ -85,26 +85,26 @@ public sealed class ServerTlsTests : IDisposable
     [InlineData("othername", "hostname mismatch")]
     [InlineData("old", "unsupported protocol|alert protocol version")]
     [InlineData("plain", "wrong version number")]
-    public void Server_that_is_not_who_it_should_be_gets_no_byte(string server, string faults)
+    public void Server_that_fails_the_handshake_gets_no_data(string server, string faults)
     {
         StartNginx();
         var pool = Pool("localhost", Trust with { Minimum = server == "old" ? TlsVersion.Tls13 : TlsVersion.Tls12 }, server) with { Balancing = new() { Retries = 0 } };
-        using (var plane = new LoopbackPlane(loops: 1, logs: 1))
+        using (var plane = new ProxyFixture(loops: 1, logSampling: 1))
         {
             plane.Plane.ReplacePool(pool);
             using var client = plane.Connect();
-            client.HearsAReset();
-            Until(() => plane.Outcome(SessionOutcome.ServerHandshakeFailed) == 1, "the outcome");
-            Assert.Contains(" 0 SC ", plane.Line());
+            client.ExpectReset();
+            WaitUntil(() => plane.OutcomeCount(SessionOutcome.ServerHandshakeFailed) == 1, "the outcome");
+            Assert.Contains(" 0 SC ", plane.NextLogLine());
             var counters = plane.Server(server);
             Assert.Contains(faults.Split('|'), fault => counters.HandshakeFault!.Contains(fault));
             Assert.Equal((1, 1, 0L), (counters.HandshakeErrors, counters.ConnectErrors, counters.Sessions));
         }
 
-        using var http = new LoopbackPlane(loops: 1, http: new HttpSettings(), logs: 1);
+        using var http = new ProxyFixture(loops: 1, http: new HttpSettings(), logSampling: 1);
         http.Plane.ReplacePool(pool);
         Assert.StartsWith("HTTP/1.1 503 ", Get(http));
-        Assert.Matches(@" 503 \d+ - - SC-- ", http.Line());
+        Assert.Matches(@" 503 \d+ - - SC-- ", http.NextLogLine());
         http.Plane.ReplacePool(pool with { Tls = pool.Tls! with { Verify = false, Minimum = TlsVersion.Tls12 } });
         Assert.StartsWith(server == "plain" ? "HTTP/1.1 503 " : "HTTP/1.1 200 ", Get(http));
     }
@@ -113,7 +113,7 @@ public sealed class ServerTlsTests : IDisposable
     public void Client_of_a_bad_server_is_served_by_the_next()
     {
         StartNginx();
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings());
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
         plane.Plane.ReplacePool(Pool("localhost", Trust, "expired", "good"));
         for (var i = 0; i < 4; i++)
             Assert.StartsWith("HTTP/1.1 200 ", Get(plane));
@@ -122,62 +122,62 @@ public sealed class ServerTlsTests : IDisposable
     }
 
     [Fact]
-    public void Server_that_does_not_answer_the_handshake_is_given_up_at_the_limit()
+    public void Silent_handshake_hits_the_connect_timeout()
     {
-        using var plane = new LoopbackPlane(loops: 1, timeouts: new TrafficTimeouts(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(20)));
+        using var plane = new ProxyFixture(loops: 1, timeouts: new TrafficTimeouts(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(20)));
         var silent = plane.Listen();
-        plane.Plane.ReplacePool(LoopbackPlane.Pool(0, silent) with { Balancing = new() { Retries = 0 }, Tls = Trust });
+        plane.Plane.ReplacePool(ProxyFixture.Pool(0, silent) with { Balancing = new() { Retries = 0 }, Tls = Trust });
         using var client = plane.Connect();
         using var server = Accept(silent);
-        Until(() => plane.Outcome(SessionOutcome.ConnectTimeout) == 1, "the outcome");
+        WaitUntil(() => plane.OutcomeCount(SessionOutcome.ConnectTimeout) == 1, "the outcome");
     }
 
     [Fact]
-    public async Task Idle_connection_that_the_server_says_goodbye_on_is_closed()
+    public async Task Idle_connection_is_closed_on_close_notify()
     {
-        using var plane = new LoopbackPlane(loops: 1, http: new HttpSettings());
+        using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
         var listener = plane.Listen();
-        plane.Plane.ReplacePool(LoopbackPlane.Pool(0, listener) with { Tls = Trust, Http = new HttpPoolSettings { IdleTimeout = Patience * 10 } });
-        var answer = OwnThread.Run(() => Get(plane));
+        plane.Plane.ReplacePool(ProxyFixture.Pool(0, listener) with { Tls = Trust, Http = new HttpPoolSettings { IdleTimeout = TestTimeout * 10 } });
+        var response = DedicatedThread.Run(() => Get(plane));
         using var accepted = Accept(listener);
         await using var server = new SslStream(new NetworkStream(accepted));
         using var certificate = _authority.ForClient();
         server.AuthenticateAsServer(certificate);
         server.ReadExactly(new byte["GET / HTTP/1.1\r\n".Length]);
         server.Write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"u8);
-        Assert.EndsWith("ok", await answer);
-        Until(() => plane.Www.Sessions == 0, "the connection to be idle");
+        Assert.EndsWith("ok", await response);
+        WaitUntil(() => plane.Www.Sessions == 0, "the connection to be idle");
 
         Assert.False(accepted.Poll(0, SelectMode.SelectRead), "not kept");
         await server.ShutdownAsync();   // close_notify and no FIN
 
-        Assert.True(accepted.Poll(Patience, SelectMode.SelectRead), "still open");
+        Assert.True(accepted.Poll(TestTimeout, SelectMode.SelectRead), "still open");
     }
 
     [Fact]
-    public void Proxy_header_stands_before_tls()
+    public void Proxy_header_is_sent_before_the_tls_handshake()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         var listener = plane.Listen();
-        var pool = LoopbackPlane.Pool(0, listener);
+        var pool = ProxyFixture.Pool(0, listener);
         plane.Plane.ReplacePool(pool with { Tls = Trust, Servers = [pool.Servers[0] with { SendProxy = ProxyHeader.Version1 }] });
         using var client = plane.Connect();
         using var server = Accept(listener);
-        server.Hears($"PROXY TCP4 127.0.0.1 127.0.0.1 {((IPEndPoint)client.LocalEndPoint!).Port} {plane.Endpoint.Port}\r\n\u0016\u0003");
+        server.Expect($"PROXY TCP4 127.0.0.1 127.0.0.1 {((IPEndPoint)client.LocalEndPoint!).Port} {plane.Endpoint.Port}\r\n\u0016\u0003");
     }
 
     [Fact]
-    public void Unusable_authorities_leave_the_pool_as_it_was()
+    public void Unusable_CA_file_leaves_the_pool_unchanged()
     {
-        using var plane = new LoopbackPlane(loops: 1);
+        using var plane = new ProxyFixture(loops: 1);
         var listener = plane.Listen();
-        plane.Use(listener);
-        var error = Assert.Throws<ListenException>(() => plane.Plane.ReplacePool(LoopbackPlane.Pool(0, listener) with { Tls = new TlsServerSettings(null, true, "/no/such/file") }));
+        plane.UseServers(listener);
+        var error = Assert.Throws<ListenException>(() => plane.Plane.ReplacePool(ProxyFixture.Pool(0, listener) with { Tls = new TlsServerSettings(null, true, "/no/such/file") }));
         Assert.Contains("ha.backends.app.tls.ca-file = /no/such/file", error.Message);
         using var client = plane.Connect();
         using var server = Accept(listener);
-        client.Say("in the clear");
-        server.Hears("in the clear");
+        client.SendText("in the clear");
+        server.Expect("in the clear");
     }
 
     private TlsServerSettings Trust => new(null, true, _authority.CaFile);
@@ -185,11 +185,11 @@ public sealed class ServerTlsTests : IDisposable
     private ServerPool Pool(string host, TlsServerSettings tls, params string[] servers) =>
         new("app", BalanceAlgorithm.RoundRobin, [.. servers.Select(name => new PoolServer(name, new IPEndPoint(IPAddress.Loopback, _ports[name]), 100) { Host = host })]) { Tls = tls };
 
-    private static string Get(LoopbackPlane plane, string path = "/")
+    private static string Get(ProxyFixture plane, string path = "/")
     {
         using var client = plane.Connect();
-        client.Say($"GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
-        return client.HearsAll();
+        client.SendText($"GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n");
+        return client.ReceiveToEnd();
     }
 
     private void StartNginx()
@@ -229,16 +229,16 @@ public sealed class ServerTlsTests : IDisposable
                 {{Server("good", good)}}
                 {{Server("asks", good, $"ssl_client_certificate {_authority.CaFile}; ssl_verify_client on;")}}
                 {{Server("old", good, "ssl_protocols TLSv1.2;")}}
-                {{Server("expired", _authority.Issue("past", end: TimeSpan.FromDays(-1), more: "localhost"))}}
+                {{Server("expired", _authority.Issue("past", validFor: TimeSpan.FromDays(-1), extraNames: "localhost"))}}
                 {{Server("othername", _authority.Issue("other.test"))}}
-                {{Server("stranger", _strangers.Issue("localhost"))}}
+                {{Server("stranger", _otherCa.Issue("localhost"))}}
                 server { listen 127.0.0.1:{{_ports["plain"]}}; return 200; }
             }
             """);
         _nginx = Process.Start("/usr/sbin/nginx", ["-p", folder, "-c", config, "-e", Path.Combine(folder, "log")])!;
         foreach (var port in _ports.Values)
         {
-            Until(
+            WaitUntil(
                 () =>
                 {
                     using var probe = new Socket(SocketType.Stream, ProtocolType.Tcp);

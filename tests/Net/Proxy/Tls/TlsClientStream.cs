@@ -7,13 +7,13 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Proxy.Tls;
 
-/// <summary>A client of .NET's own TLS that trusts one authority.</summary>
+/// <summary>A .NET TLS client that trusts a single CA.</summary>
 internal static class TlsClientStream
 {
-    /// <summary>Connects and shakes hands.</summary>
-    /// <param name="name">What is asked for, and what the certificate must bear.</param>
+    /// <summary>Connects and performs the handshake.</summary>
+    /// <param name="name">The server name to send, which the certificate must match.</param>
     /// <exception cref="AuthenticationException">The handshake failed.</exception>
-    public static SslStream Tls(this LoopbackPlane plane, TestAuthority authority, string name = "localhost", Action<SslClientAuthenticationOptions>? adapt = null)
+    public static SslStream ConnectTls(this ProxyFixture plane, TestCa authority, string name = "localhost", Action<SslClientAuthenticationOptions>? configure = null)
     {
         var options = new SslClientAuthenticationOptions
         {
@@ -22,39 +22,39 @@ internal static class TlsClientStream
             {
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
                 RevocationMode = X509RevocationMode.NoCheck,
-                CustomTrustStore = { authority.Own },
+                CustomTrustStore = { authority.RootCertificate },
             },
         };
-        adapt?.Invoke(options);
+        configure?.Invoke(options);
         var stream = new SslStream(new NetworkStream(plane.Connect(), ownsSocket: true));
         stream.AuthenticateAsClient(options);
         return stream;
     }
 
-    /// <summary>A certificate for names, as a frontend takes it.</summary>
-    public static TlsCertificate ForBind(this TestAuthority authority, params string[] names)
+    /// <summary>Issues a frontend certificate for the names.</summary>
+    public static TlsCertificate ForBind(this TestCa authority, params string[] names)
     {
-        var issued = authority.Issue(names[0], more: names[1..]);
+        var issued = authority.Issue(names[0], extraNames: names[1..]);
         return new TlsCertificate(issued.Certificate, issued.Key, [.. names], Guid.NewGuid().ToString());
     }
 
-    /// <summary>A certificate with its private key, as a client shows it.</summary>
-    public static X509Certificate2 ForClient(this TestAuthority authority)
+    /// <summary>Issues a client certificate with its private key.</summary>
+    public static X509Certificate2 ForClient(this TestCa authority)
     {
         var issued = authority.Issue("client");
         return X509Certificate2.CreateFromPemFile(issued.Certificate, issued.Key);
     }
 
-    public static void Say(this SslStream stream, string text) => stream.Write(System.Text.Encoding.Latin1.GetBytes(text));
+    public static void SendText(this SslStream stream, string text) => stream.Write(System.Text.Encoding.Latin1.GetBytes(text));
 
-    public static void Hears(this SslStream stream, string expected)
+    public static void Expect(this SslStream stream, string expected)
     {
         var bytes = new byte[expected.Length];
         stream.ReadExactly(bytes);
         Assert.Equal(expected, System.Text.Encoding.Latin1.GetString(bytes));
     }
 
-    /// <summary>Who the server says it is.</summary>
+    /// <summary>The common name of the server's certificate.</summary>
     public static string ServerName(this SslStream stream) =>
         new X509Certificate2(stream.RemoteCertificate!).GetNameInfo(X509NameType.SimpleName, forIssuer: false);
 }

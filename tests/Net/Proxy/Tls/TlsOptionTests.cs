@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Proxy.Tls;
 
 public sealed class TlsOptionTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCa _authority = new();
 
     public void Dispose() => _authority.Dispose();
 

@@ -12,19 +12,19 @@ internal sealed class TlsTestSite : IDisposable
 
     public TlsTestSite(TlsBindSettings tls)
     {
-        Plane = new LoopbackPlane(loops: 1, http: new HttpSettings { Rules = [new(null, new HttpAction.Return(200, "", ""))] }, tls: tls);
+        Plane = new ProxyFixture(loops: 1, http: new HttpSettings { Rules = [new(null, new HttpAction.Return(200, "", ""))] }, tls: tls);
     }
 
-    public LoopbackPlane Plane { get; }
+    public ProxyFixture Plane { get; }
 
     public static TlsBindSettings Settings(params TlsCertificate[] certificates) =>
         new([.. certificates], ["h2", "http/1.1"], TlsVersion.Tls12, null, false);
 
     /// <summary>A self-signed RSA certificate, in the folder of a CA.</summary>
-    public static TlsCertificate Rsa(TestAuthority authority, string name)
+    public static TlsCertificate Rsa(TestCa authority, string name)
     {
         using var key = RSA.Create(2048);
-        using var certificate = TestAuthority.SelfSigned(name, TimeSpan.FromDays(1), key);
+        using var certificate = TestCa.SelfSigned(name, TimeSpan.FromDays(1), key);
         var file = Path.Combine(authority.Folder, $"{name}.rsa.pem");
         File.WriteAllText(file, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
         return new TlsCertificate(file, file, [name], file) { KeyAlgorithm = certificate.GetKeyAlgorithm() };

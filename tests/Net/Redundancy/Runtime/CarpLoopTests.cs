@@ -6,7 +6,7 @@ using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>CARP through the loop; advskew 0 and 255/255 make it quick.</summary>
+/// <summary>Tests CARP through the loop. advskew 0 and a bow-out (255/255) keep the tests fast.</summary>
 public sealed class CarpLoopTests : IDisposable
 {
     private readonly LoopUnderTest _test = new();
@@ -15,9 +15,9 @@ public sealed class CarpLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Bow_out_is_answered_and_the_advert_is_ours()
+    public void Takeover_after_a_bow_out_sends_a_valid_advert()
     {
-        Master();
+        BecomeMaster();
         Assert.Equal(DropReason.None, CarpFrames.Read(_test.LastAdvert, out var advert));
         Assert.Equal((51, 1, 0), (advert.Vhid, advert.AdvBase, advert.AdvSkew));
         Assert.True(new CarpKey("love", 51, [0x0a4d0065]).Accepts(advert));
@@ -28,20 +28,20 @@ public sealed class CarpLoopTests : IDisposable
     }
 
     [Fact]
-    public void Addresses_of_both_families_are_adverted_over_both()
+    public void Dual_stack_vip_is_advertised_over_both_families()
     {
         _test.SetLinkLocal(WireAddress.From(IPAddress.Parse("fe80::1")));
         _test.Vips.Open(CarpVip() with { Addresses = Vip("web", 51, "10.77.0.101", "2001:db8:77::101").Addresses }, 254, _test.Link);
         _test.KeepFrames = true;
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         var adverts = _test.Frames.Where(frame => CarpFrames.Read(frame, out _) == DropReason.None).Select(frame => AdvertPacket.TryRead(frame, out var packet) == DropReason.None && packet.Source.IsV6);
         Assert.Equal([false, true], adverts.Distinct());
     }
 
     [Fact]
-    public void Closed_at_once_it_bows_out()
+    public void Immediate_close_sends_a_bow_out()
     {
-        Master();
+        BecomeMaster();
         _test.Vips.Open(CarpVip() with { Id = 52 }, 254, _test.Link);
         Assert.Equal(DropReason.None, CarpFrames.Read(_test.LastAdvert, out var advert));
         Assert.True(advert.IsBowOut);
@@ -51,11 +51,11 @@ public sealed class CarpLoopTests : IDisposable
     [Fact]
     public void Faster_master_with_another_password_is_counted_and_ignored()
     {
-        Master();
+        BecomeMaster();
         _test.Vips.SetPriority("web", 100, "plan");
-        _test.HearCarp(1, 0, "live");
+        _test.ReceiveCarpAdvert(1, 0, "live");
         Assert.Equal(VipState.Master, _test.StateOf(51));
-        _test.HearCarp(1, 0);
+        _test.ReceiveCarpAdvert(1, 0);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
         Assert.Equal(["BadAuthentication"], _test.Drops.Read().Keys);
     }
@@ -63,20 +63,20 @@ public sealed class CarpLoopTests : IDisposable
     [Fact]
     public void Vrrp_of_the_same_id_is_counted_and_ignored_and_so_is_carp_by_vrrp()
     {
-        Master();
-        _test.Hear(255);
+        BecomeMaster();
+        _test.ReceiveAdvert(255);
         Assert.Equal(VipState.Master, _test.StateOf(51));
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.HearCarp(1, 0);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.ReceiveCarpAdvert(1, 0);
         Assert.Equal(VipState.Master, _test.StateOf(51));
         Assert.Equal(2, _test.Drops.Read()["OtherProtocol"]);
     }
 
     [Fact]
-    public void Other_password_is_taken_up_without_leaving_master()
+    public void New_password_is_applied_without_leaving_master()
     {
-        Master();
+        BecomeMaster();
         _test.Vips.Open(CarpVip("live"), 254, _test.Link);
         CarpFrames.Read(_test.LastAdvert, out var advert);
         Assert.True(new CarpKey("live", 51, [0x0a4d0065]).Accepts(advert));
@@ -86,27 +86,27 @@ public sealed class CarpLoopTests : IDisposable
     [Fact]
     public void Adverts_in_and_out_allocate_nothing()
     {
-        Master();
-        Allocations.AreNone(() => HearSlower(30));
+        BecomeMaster();
+        Allocations.AssertNone(() => ReceiveSlowerAdverts(30));
     }
 
-    /// <summary>Adverts of a slower Master, each answered.</summary>
-    private void HearSlower(int count)
+    /// <summary>Delivers adverts from a slower Master and checks that each gets a reply.</summary>
+    private void ReceiveSlowerAdverts(int count)
     {
         var sent = _test.Loop.Sender.Sent;
         for (var i = 0; i < count; i++)
         {
-            _test.Link.Take(_slower);
-            _test.Loop.Pass();
+            _test.Link.Accept(_slower);
+            _test.Loop.ProcessPending();
         }
 
         Assert.True(_test.Loop.Sender.Sent >= sent + count);
     }
 
-    private void Master()
+    private void BecomeMaster()
     {
         _test.Vips.Open(CarpVip(), 254, _test.Link);
-        _test.HearCarp(CarpAdvert.BowOut, CarpAdvert.BowOut);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.ReceiveCarpAdvert(CarpAdvert.BowOut, CarpAdvert.BowOut);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
     }
 }

@@ -6,7 +6,7 @@ namespace HaActors.Net.Tests.Redundancy.Runtime;
 public sealed class DropLogTests
 {
     [Fact]
-    public void First_of_a_reason_in_an_interval_is_told_and_all_are_counted()
+    public void First_drop_per_reason_and_interval_is_logged_and_all_are_counted()
     {
         var log = new DropLog(60);
         Assert.True(log.Count(DropReason.WrongTtl, 1));

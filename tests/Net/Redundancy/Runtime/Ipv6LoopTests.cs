@@ -18,13 +18,13 @@ public sealed class Ipv6LoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Vip_waits_for_the_link_local_address_and_is_sought_it()
+    public void Vip_requests_and_waits_for_the_link_local_address()
     {
         _test.Vips.Open(Vip(addresses: "2001:db8:77::101"), 100, _test.Link);
-        Assert.Equal([_test.Link], _test.Sought);
+        Assert.Equal([_test.Link], _test.LinkLocalRequests);
         Assert.Equal(VipState.Initialize, State());
         _test.SetLinkLocal(Own);
-        _test.PassUntil(() => State() == VipState.Master);
+        _test.RunUntil(() => State() == VipState.Master);
         Assert.Equal([V6], _test.Held);
         Assert.Equal(DropReason.None, VrrpAdvert.TryRead(_test.LastAdvert, out var advert));
         Assert.Equal((51, 100, Own), (advert.Vrid, advert.Priority, advert.Source));
@@ -37,23 +37,23 @@ public sealed class Ipv6LoopTests : IDisposable
         _test.SetLinkLocal(Own);
         _test.Vips.Open(Vip("four"), 100, _test.Link);
         _test.Vips.Open(Vip("six", addresses: "2001:db8:77::101"), 100, _test.Link);
-        _test.PassUntil(() => State() == VipState.Master && _test.StateOf(51) == VipState.Master);
-        _test.Hear(200, source: Peer);
+        _test.RunUntil(() => State() == VipState.Master && _test.StateOf(51) == VipState.Master);
+        _test.ReceiveAdvert(200, source: Peer);
         Assert.Equal((VipState.Backup, VipState.Master), (State(), _test.StateOf(51)));
         Assert.Equal([V4], _test.Held);
-        _test.Hear(200);
+        _test.ReceiveAdvert(200);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
     }
 
     [Fact]
-    public void Equal_priority_falls_to_the_higher_link_local_address()
+    public void Higher_link_local_address_wins_at_equal_priority()
     {
         _test.SetLinkLocal(Own);
         _test.Vips.Open(Vip(addresses: "2001:db8:77::101"), 100, _test.Link);
-        _test.PassUntil(() => State() == VipState.Master);
-        _test.Hear(100, source: Ipv6Frames.Address("fe80::a"));
+        _test.RunUntil(() => State() == VipState.Master);
+        _test.ReceiveAdvert(100, source: Ipv6Frames.Address("fe80::a"));
         Assert.Equal(VipState.Master, State());
-        _test.Hear(100, source: Peer);
+        _test.ReceiveAdvert(100, source: Peer);
         Assert.Equal(VipState.Backup, State());
     }
 
@@ -61,13 +61,13 @@ public sealed class Ipv6LoopTests : IDisposable
     public void Addresses_of_the_other_family_move_along_without_being_advertised()
     {
         _test.Vips.Open(Vip(addresses: ["10.77.0.101", "2001:db8:77::101"]), 100, _test.Link);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         Assert.Equal([V4, V6], _test.Held.OrderBy(address => address.Address));
         Assert.Equal(DropReason.None, VrrpAdvert.TryRead(_test.LastAdvert, out var advert));
         Assert.Equal([10, 77, 0, 101], advert.Addresses.ToArray());
         Assert.True(NeighbourAdvert.TryRead(_test.LastAnnouncement, out var announced));
         Assert.Equal((V6.Address, true), (announced.Target, announced.IsOverride));
-        _test.Hear(200);
+        _test.ReceiveAdvert(200);
         Assert.Empty(_test.Held);
     }
 
@@ -77,7 +77,7 @@ public sealed class Ipv6LoopTests : IDisposable
         _test.SetLinkLocal(Own);
         var vip = CarpVip() with { Addresses = Vip(addresses: "2001:db8:77::101").Addresses };
         _test.Vips.Open(vip, 254, _test.Link);
-        _test.PassUntil(() => State() == VipState.Master);
+        _test.RunUntil(() => State() == VipState.Master);
         Assert.Equal(DropReason.None, CarpFrames.Read(_test.LastAdvert, out var advert));
         Assert.Equal((51, 1, 0, Own), (advert.Vhid, advert.AdvBase, advert.AdvSkew, advert.Source));
         Assert.True(new CarpKey("love", 51, [V6.Address]).Accepts(advert));
@@ -91,7 +91,7 @@ public sealed class Ipv6LoopTests : IDisposable
     {
         _test.SetLinkLocal(Own);
         _test.Vips.Open(Vip(addresses: "2001:db8:77::101"), 100, _test.Link);
-        _test.Hear(200, source: Own);
+        _test.ReceiveAdvert(200, source: Own);
         Assert.Equal(["OwnFrame"], _test.Drops.Read().Keys);
     }
 

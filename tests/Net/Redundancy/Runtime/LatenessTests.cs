@@ -3,7 +3,7 @@ using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>The thread is held up.</summary>
+/// <summary>Tests stalls of the redundancy thread.</summary>
 public sealed class LatenessTests : IDisposable
 {
     private readonly LoopUnderTest _test = new();
@@ -11,44 +11,44 @@ public sealed class LatenessTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Stall_of_a_backup_is_counted_once_and_told_and_its_timer_not_believed()
+    public void Backup_stall_is_counted_and_reported_once_and_extends_the_timer()
     {
         _test.Vips.Open(Slow(), 100, _test.Link);
-        Thread.Sleep(800);      // the stall: longer than the wait for a Master, 361 ms, and the pulse, 250 ms
-        _test.Loop.Pass();
-        Assert.Equal((VipState.Backup, true), (_test.StateOf(51), _test.Link.ByVrid[51]!.State.Extended));
+        Thread.Sleep(800);      // the stall: longer than the master-down interval (361 ms) and the periodic wake-up (250 ms)
+        _test.Loop.ProcessPending();
+        Assert.Equal((VipState.Backup, true), (_test.StateOf(51), _test.Link.ByVrid[51]!.State.IsTimerExtended));
         Assert.Equal(1L, _test.Loop.Stalls.Count);
-        Assert.InRange(_test.Loop.Stalls.Largest, 300_000, 600_000_000);
-        _test.Reported();
+        Assert.InRange(_test.Loop.Stalls.MaxLateness, 300_000, 600_000_000);
+        _test.FlushReports();
         Assert.Single(_test.Stalls);
     }
 
     [Fact]
-    public void Timer_that_runs_out_right_after_a_stall_is_not_believed_either()
+    public void Timer_that_expires_right_after_a_stall_is_also_extended()
     {
         _test.Vips.Open(Slow(), 100, _test.Link);
-        Thread.Sleep(340);      // the timer will be in time, but adverts may have waited meanwhile
-        _test.PassUntil(() => _test.Link.ByVrid[51]!.State.Extended);
+        Thread.Sleep(340);      // the timer will fire on time, but adverts may have queued up meanwhile
+        _test.RunUntil(() => _test.Link.ByVrid[51]!.State.IsTimerExtended);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
     }
 
     [Fact]
-    public void Backup_wakes_now_and_then_to_notice_that_it_was_held_up()
+    public void Backup_wakes_periodically_to_detect_stalls()
     {
         _test.Vips.Open(Slow() with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
         Thread.Sleep(900);
-        _test.Loop.Pass();
+        _test.Loop.ProcessPending();
         Assert.Equal((VipState.Backup, 1L), (_test.StateOf(51), _test.Loop.Stalls.Count));
     }
 
     [Fact]
-    public void Takeover_tells_where_its_time_went()
+    public void Takeover_reports_a_timing_breakdown()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.Hear(200);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.Reported();
+        _test.ReceiveAdvert(200);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.FlushReports();
         var step = Assert.Single(_test.Transitions, transition => transition.To == VipState.Master);
         Assert.True(step.Timing!.Announce > TimeSpan.Zero && step.Timing.Decide >= TimeSpan.Zero);
         Assert.InRange(step.Detect!.Value, TimeSpan.FromMilliseconds(36), TimeSpan.FromMinutes(1));
@@ -56,12 +56,12 @@ public sealed class LatenessTests : IDisposable
     }
 
     [Fact]
-    public void Step_for_a_better_master_is_timed_from_its_advert_and_nobody_was_lost()
+    public void Yielding_to_a_better_master_reports_timing_without_a_detection_time()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.Hear(200);
-        _test.Reported();
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.ReceiveAdvert(200);
+        _test.FlushReports();
         var step = _test.Transitions.Last();
         Assert.Equal((VipState.Backup, null), (step.To, step.Detect));
         Assert.NotNull(step.Timing);

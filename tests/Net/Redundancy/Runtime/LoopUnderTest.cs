@@ -12,13 +12,13 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>The loop run by the test's own thread, over a port and a table that remember.</summary>
-internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatPort, IDisposable
+/// <summary>Runs the redundancy loop on the test's thread, with a fake port and address table that record calls.</summary>
+internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork, IHeartbeatSocket, IDisposable
 {
     public const uint Peer = 0x0a4d000c;
 
     private readonly Notifier _notifier;
-    private readonly byte[] _advert = new byte[PcapLinkPort.LongestFrame];
+    private readonly byte[] _advert = new byte[PcapLinkPort.MaxFrameLength];
     private readonly byte[] _announcement = new byte[NeighbourAdvert.FrameSize];
     private int _advertLength;
 
@@ -26,8 +26,8 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
     {
         _notifier = new Notifier(text => (text.StartsWith("The redundancy thread woke ", StringComparison.Ordinal) ? Stalls : Notices).Enqueue(text), Decisions.Enqueue);
         Loop = new RedundancyLoop(
-            this, _notifier, Drops, this, "test", _ => Refusals-- > 0 ? throw new LinuxException("socket", 24) : Interface, node => Ended.Add(node[0]), Wire);
-        Link = new EngineLink(Interface, 0x0a4d000b, this) { Beats = this };
+            this, _notifier, Drops, this, "test", _ => InterfaceLookupFailures-- > 0 ? throw new LinuxException("socket", 24) : Interface, node => Ended.Add(node[0]), Wire);
+        Link = new EngineLink(Interface, 0x0a4d000b, this) { Heartbeats = this };
         Loop.Add(Link);
         Vips.Subscribe(new Subscription(Transitions.Enqueue));
     }
@@ -36,7 +36,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
 
     public WireMonitor Wire { get; } = new(TimeProvider.System);
 
-    /// <summary>Nodes that serve nobody any more.</summary>
+    /// <summary>Nodes whose process was reported as ended.</summary>
     public List<IPAddress> Ended { get; } = [];
 
     public VipControl Vips => Loop.Vips;
@@ -47,56 +47,58 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
 
     public ConcurrentQueue<VipTransition> Transitions { get; } = new();
 
-    /// <summary>What the system says of the interface.</summary>
+    /// <summary>The result of an interface lookup.</summary>
     public InterfaceInfo Interface { get; set; } = new("eth0", 7, true, new MacAddress(0x0200_0000_0001), []);
 
-    /// <summary>How often it gives no answer first.</summary>
-    public int Refusals { get; set; }
+    /// <summary>The number of interface lookups that fail before one succeeds.</summary>
+    public int InterfaceLookupFailures { get; set; }
 
-    /// <summary>Links that a new port was asked for.</summary>
-    public List<EngineLink> Deaf { get; } = [];
+    /// <summary>Links for which a new port was requested.</summary>
+    public List<EngineLink> RepairRequests { get; } = [];
 
-    /// <summary>Links whose link-local address was asked for.</summary>
-    public List<EngineLink> Sought { get; } = [];
+    /// <summary>Links whose link-local address was requested.</summary>
+    public List<EngineLink> LinkLocalRequests { get; } = [];
 
-    /// <summary>Links that are to be looked at for IPv4 addresses of the node's own.</summary>
-    public List<EngineLink> Checked { get; } = [];
+    /// <summary>Links for which a check of the node's own IPv4 addresses was requested.</summary>
+    public List<EngineLink> V4CheckRequests { get; } = [];
 
-    /// <summary>Links that came up, whose neighbours are to be asked anew.</summary>
-    public List<EngineLink> AskedAnew { get; } = [];
+    /// <summary>Links that came up and whose neighbours must be resolved again.</summary>
+    public List<EngineLink> NeighbourRefreshRequests { get; } = [];
 
-    /// <summary>Addresses of VIPs that somebody else removed.</summary>
+    /// <summary>VIP addresses that another program removed.</summary>
     public List<WireAddress> Removals { get; } = [];
 
-    /// <summary>Machines whose neighbours were asked for.</summary>
-    public ConcurrentQueue<VipMachine> NeighboursSought { get; } = [];
+    /// <summary>State machines whose neighbours were requested.</summary>
+    public ConcurrentQueue<VipMachine> NeighbourRequests { get; } = [];
 
-    /// <summary>Machines whose links for virtual MACs were asked for, were to be put down, and were to be removed.</summary>
-    public List<VipMachine> LinksWanted { get; } = [];
+    /// <summary>
+    /// State machines whose virtual MAC link was requested. The next two lists record requests to set it down and to remove it.
+    /// </summary>
+    public List<VipMachine> LinksRequested { get; } = [];
 
     public List<VipMachine> LinksLowered { get; } = [];
 
     public List<VipMachine> LinksDropped { get; } = [];
 
-    /// <summary>Links that were put up.</summary>
+    /// <summary>Links that were set up.</summary>
     public List<int> Raised { get; } = [];
 
     public ConcurrentQueue<string> Notices { get; } = new();
 
-    /// <summary>The trace.</summary>
+    /// <summary>The decision trace.</summary>
     public ConcurrentQueue<string> Decisions { get; } = new();
 
-    /// <summary>Notices of stalls, which any test on a busy machine can have.</summary>
+    /// <summary>Stall warnings, kept separate because any test can cause them on a busy machine.</summary>
     public ConcurrentQueue<string> Stalls { get; } = new();
 
-    /// <summary>What the interface has now.</summary>
+    /// <summary>The addresses currently on the interface.</summary>
     public HashSet<InterfaceAddress> Held { get; } = [];
 
-    /// <summary>Addresses of the node's own that were to be usable.</summary>
+    /// <summary>The node's own addresses that were to be made usable.</summary>
     public List<InterfaceAddress> Settled { get; } = [];
 
-    /// <summary>What the table answers: errno, 0 is success.</summary>
-    public int Answer { get; set; }
+    /// <summary>The errno that the address table returns; 0 is success.</summary>
+    public int AddressErrno { get; set; }
 
     public int Renewals { get; private set; }
 
@@ -117,17 +119,19 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
 
     public VipState StateOf(byte id) => Link.ByVrid[id]?.State.State ?? VipState.Initialize;
 
-    /// <summary>An advert of another node, and what follows from it.</summary>
-    /// <param name="interval">That it tells, centiseconds. Long enough that a test which is held up for a moment is not at its end.</param>
-    /// <param name="addresses">That it carries; those of the VIP with this id unless told.</param>
-    public void Hear(byte priority, byte id = 51, WireAddress? source = null, int interval = 20, byte[]? addresses = null)
+    /// <summary>Delivers an advert from another node and runs the loop once.</summary>
+    /// <param name="interval">
+    /// The advertised interval in centiseconds. The default is long enough that a briefly stalled test does not exceed it.
+    /// </param>
+    /// <param name="addresses">The advertised addresses; null for those of the VIP with this ID.</param>
+    public void ReceiveAdvert(byte priority, byte id = 51, WireAddress? source = null, int interval = 20, byte[]? addresses = null)
     {
         var from = source ?? Peer;
         addresses ??= Link.Find(id, from.IsV6)?.AddressBytes ?? new byte[from.Size];
         Span<byte> frame = stackalloc byte[VrrpAdvert.FrameSize(from, addresses.Length / from.Size)];
         VrrpAdvert.Write(frame, AdvertPath.ToGroup(default, from), id, priority, interval, addresses, VrrpChecksum.PseudoHeader);
-        Link.Take(frame);
-        Loop.Pass();
+        Link.Accept(frame);
+        Loop.ProcessPending();
     }
 
     /// <summary>A CARP VIP of vhid 51 with <see cref="Vip"/>'s address.</summary>
@@ -138,26 +142,26 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
         Password = new Password(password),
     };
 
-    public void HearCarp(byte advBase, byte advSkew, string password = "love")
+    public void ReceiveCarpAdvert(byte advBase, byte advSkew, string password = "love")
     {
         Span<byte> frame = stackalloc byte[CarpAdvert.FrameSize];
         CarpAdvert.Write(frame, AdvertPath.ToGroup(default, Peer), 51, advBase, advSkew, 7, new CarpKey(password, 51, [0x0a4d0065]));
-        Link.Take(frame);
-        Loop.Pass();
+        Link.Accept(frame);
+        Loop.ProcessPending();
     }
 
-    public void PassUntil(Func<bool> condition)
+    public void RunUntil(Func<bool> condition)
     {
         var limit = Stopwatch.StartNew();
         while (!condition())
         {
             Assert.True(limit.Elapsed < TimeSpan.FromSeconds(15), "not within 15 s");
-            Loop.Pass();
+            Loop.ProcessPending();
         }
     }
 
-    /// <summary>Ends the notifying thread, so that everything reported is there.</summary>
-    public IReadOnlyList<string> Reported()
+    /// <summary>Stops the notifier thread, so that all reports have been delivered, and returns the transitions.</summary>
+    public IReadOnlyList<string> FlushReports()
     {
         _notifier.Dispose();
         return [.. Transitions.Select(t => $"{t.Vip} {t.From}-{t.To} {t.Cause}")];
@@ -169,39 +173,39 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
         Loop.Dispose();
     }
 
-    private readonly Queue<byte[]> _answers = new();
+    private readonly Queue<byte[]> _probeReplies = new();
 
-    /// <summary>Beats on their way to the loop.</summary>
-    public Queue<byte[]> ToHear { get; } = new();
+    /// <summary>Heartbeats that the loop has yet to receive.</summary>
+    public Queue<byte[]> IncomingHeartbeats { get; } = new();
 
-    /// <summary>To whom beats were sent.</summary>
-    public List<MacAddress> BeatReceivers { get; } = [];
+    /// <summary>The destination of each heartbeat sent.</summary>
+    public List<MacAddress> HeartbeatDestinations { get; } = [];
 
-    /// <summary>What the last of them asked.</summary>
-    public byte Calls { get; private set; }
+    /// <summary>The roll-call byte of the last heartbeat sent.</summary>
+    public byte LastRollCall { get; private set; }
 
-    /// <summary>What is asked of the kernels of others by ARP; its return value is the answer.</summary>
-    public Func<ArpFrame, bool> Answers { get; set; } = _ => false;
+    /// <summary>Decides whether a peer's kernel replies to an ARP probe.</summary>
+    public Func<ArpFrame, bool> RepliesToProbe { get; set; } = _ => false;
 
-    void IBeatPort.Send(ReadOnlySpan<byte> frame)
+    void IHeartbeatSocket.Send(ReadOnlySpan<byte> frame)
     {
         if (!ArpFrame.TryRead(frame, out var arp))
         {
-            BeatReceivers.Add(MacAddress.Read(frame));
-            Calls = frame[17];
+            HeartbeatDestinations.Add(MacAddress.Read(frame));
+            LastRollCall = frame[17];
             return;
         }
 
-        var answer = new byte[ArpFrame.FrameSize];
-        ArpFrame.WriteGratuitous(answer, ArpFrame.Reply, new MacAddress(0x0200_0000_0002), arp.TargetIp);
-        BinaryPrimitives.WriteUInt32BigEndian(answer.AsSpan(38), arp.SenderIp);
-        if (Answers(arp))
-            _answers.Enqueue(answer);
+        var reply = new byte[ArpFrame.FrameSize];
+        ArpFrame.WriteGratuitous(reply, ArpFrame.Reply, new MacAddress(0x0200_0000_0002), arp.TargetIp);
+        BinaryPrimitives.WriteUInt32BigEndian(reply.AsSpan(38), arp.SenderIp);
+        if (RepliesToProbe(arp))
+            _probeReplies.Enqueue(reply);
     }
 
-    int IBeatPort.ReceiveBeat(Span<byte> frame, out long age) => Receive(ToHear, frame, out age);
+    int IHeartbeatSocket.ReceiveHeartbeat(Span<byte> frame, out long age) => Receive(IncomingHeartbeats, frame, out age);
 
-    int IBeatPort.ReceiveAnswer(Span<byte> frame, out long age) => Receive(_answers, frame, out age);
+    int IHeartbeatSocket.ReceiveArpReply(Span<byte> frame, out long age) => Receive(_probeReplies, frame, out age);
 
     private static int Receive(Queue<byte[]> queue, Span<byte> frame, out long age)
     {
@@ -212,23 +216,23 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
         return next.Length;
     }
 
-    void IErrands.Repair(EngineLink link) => Deaf.Add(link);
+    void IBackgroundWork.ReopenPort(EngineLink link) => RepairRequests.Add(link);
 
-    void IErrands.SeekLinkLocal(EngineLink link) => Sought.Add(link);
+    void IBackgroundWork.FindLinkLocal(EngineLink link) => LinkLocalRequests.Add(link);
 
-    void IErrands.AskAnew(EngineLink link) => AskedAnew.Add(link);
+    void IBackgroundWork.ResetFailedNeighbours(EngineLink link) => NeighbourRefreshRequests.Add(link);
 
-    void IErrands.CheckV4(EngineLink link) => Checked.Add(link);
+    void IBackgroundWork.CheckV4(EngineLink link) => V4CheckRequests.Add(link);
 
-    void IErrands.TellOfRemoval(VipMachine machine, WireAddress address) => Removals.Add(address);
+    void IBackgroundWork.ReportAddressRemoved(VipMachine machine, WireAddress address) => Removals.Add(address);
 
-    void IErrands.SeekNeighbours(VipMachine machine) => NeighboursSought.Enqueue(machine);
+    void IBackgroundWork.FindNeighbours(VipMachine machine) => NeighbourRequests.Enqueue(machine);
 
-    void IErrands.MakeLink(VipMachine machine) => LinksWanted.Add(machine);
+    void IBackgroundWork.CreateLink(VipMachine machine) => LinksRequested.Add(machine);
 
-    void IErrands.DropLink(VipMachine machine) => LinksDropped.Add(machine);
+    void IBackgroundWork.DeleteLink(VipMachine machine) => LinksDropped.Add(machine);
 
-    void IErrands.LowerLink(VipMachine machine) => LinksLowered.Add(machine);
+    void IBackgroundWork.SetLinkDown(VipMachine machine) => LinksLowered.Add(machine);
 
     long ILinkPort.Lost => 0;
 
@@ -250,21 +254,20 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
             frame.CopyTo(_announcement);
         if (KeepFrames)
             Frames.Add(frame.ToArray());
-        return !Refuses;
+        return !FailsToSend;
     }
 
-    /// <summary>Whether the port sends nothing.</summary>
-    public bool Refuses { get; set; }
+    public bool FailsToSend { get; set; }
 
-    /// <summary>Everything sent, while <see cref="KeepFrames"/>.</summary>
+    /// <summary>All frames sent while <see cref="KeepFrames"/> is true.</summary>
     public List<byte[]> Frames { get; } = [];
 
     public bool KeepFrames { get; set; }
 
-    /// <summary>What was sent to unicast peers, as a frame.</summary>
+    /// <summary>The packets sent to unicast peers, wrapped as frames.</summary>
     public List<(WireAddress To, byte[] Frame)> Packets { get; } = [];
 
-    /// <summary>Whether <see cref="Packets"/> grows.</summary>
+    /// <summary>Whether packets are recorded in <see cref="Packets"/>.</summary>
     public bool KeepPackets { get; set; } = true;
 
     bool ILinkPort.SendPacket(ReadOnlySpan<byte> packet, WireAddress destination)
@@ -276,36 +279,36 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IErrands, IBeatP
         return true;
     }
 
-    /// <summary>The interface is this now, and has a new port.</summary>
+    /// <summary>Replaces the interface and gives the link a new port.</summary>
     public void Restore(InterfaceInfo info) => Loop.Links.Restore(Link, Interface = info, this);
 
-    /// <summary>The interface has this link-local address.</summary>
+    /// <summary>Sets the interface's link-local address.</summary>
     public void SetLinkLocal(WireAddress address) =>
-        Loop.Links.TakeV6(Link, new InterfaceInfo("eth0", 7, true, Link.Mac, []) { LinkLocal = address });
+        Loop.Links.OnV6Available(Link, new InterfaceInfo("eth0", 7, true, Link.Mac, []) { LinkLocal = address });
 
     int IAddressTable.Add(ReadOnlySpan<InterfaceAddress> addresses)
     {
-        if (Answer == 0)
+        if (AddressErrno == 0)
             Held.UnionWith(addresses.ToArray());
-        return Answer;
+        return AddressErrno;
     }
 
-    int IAddressTable.Settle(ReadOnlySpan<InterfaceAddress> addresses)
+    int IAddressTable.SkipDuplicateDetection(ReadOnlySpan<InterfaceAddress> addresses)
     {
         Settled.AddRange(addresses);
-        return Answer;
+        return AddressErrno;
     }
 
-    int IAddressTable.Raise(int interfaceIndex)
+    int IAddressTable.SetLinkUp(int interfaceIndex)
     {
         Raised.Add(interfaceIndex);
-        return Answer;
+        return AddressErrno;
     }
 
     int IAddressTable.Renew(ReadOnlySpan<InterfaceAddress> addresses)
     {
         Renewals++;
-        return Answer;
+        return AddressErrno;
     }
 
     int IAddressTable.Remove(ReadOnlySpan<InterfaceAddress> addresses)

@@ -8,7 +8,7 @@ using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>Neighbours are asked whether they have learned of a takeover.</summary>
+/// <summary>Tests the probes that verify that neighbours have learned of a takeover.</summary>
 public sealed class NeighbourLoopTests : IDisposable
 {
     private const string HeldV6 = "2001:db8:77::101";
@@ -23,70 +23,70 @@ public sealed class NeighbourLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Who_answers_is_asked_once_and_the_others_as_often_as_configured()
+    public void Only_silent_neighbours_are_probed_again_up_to_the_configured_count()
     {
-        Ask(3, Gateway, Client);
+        StartProbing(3, Gateway, Client);
         _test.KeepFrames = true;
         Assert.Equal(2, BitOperations.PopCount(Machine.Unanswered));
-        Answer(Client, Held);
+        ReceiveReply(Client, Held);
         Assert.Equal(1, BitOperations.PopCount(Machine.Unanswered));
-        Assert.Equal(Gateway, Machine.Questions[BitOperations.TrailingZeroCount(Machine.Unanswered)].Neighbour);
-        _test.PassUntil(() => Machine.Unanswered == 0);
+        Assert.Equal(Gateway, Machine.Probes[BitOperations.TrailingZeroCount(Machine.Unanswered)].Neighbour);
+        _test.RunUntil(() => Machine.Unanswered == 0);
 
-        // Two more rounds, each the announcement and the question, to the gateway alone.
+        // Two more rounds, each with an announcement and a probe, sent only to the gateway.
         Assert.Equal(
             ["Reply 10.77.0.101 10.77.0.101", "Request 10.77.0.101 10.77.0.1", "Reply 10.77.0.101 10.77.0.101", "Request 10.77.0.101 10.77.0.1"],
             _test.Frames.Where(frame => MacAddress.Read(frame) == Gateway.Mac).Select(Text));
         Assert.DoesNotContain(_test.Frames, frame => MacAddress.Read(frame) == Client.Mac);
-        _test.Reported();
+        _test.FlushReports();
         Assert.Equal(
             "gateway 10.77.0.1 at 02:00:00:00:00:aa does not answer 10.77.0.101; it may still send to the former owner",
             Assert.Single(_test.Transitions, transition => transition.Remark is not null).Remark);
     }
 
     [Fact]
-    public void Gateways_of_both_families_that_answer_are_no_news()
+    public void Replying_gateways_of_both_families_cause_no_warning()
     {
-        Ask(2, Gateway, GatewayV6);
-        Answer(Gateway, Held);
-        Answer(GatewayV6, V6);
+        StartProbing(2, Gateway, GatewayV6);
+        ReceiveReply(Gateway, Held);
+        ReceiveReply(GatewayV6, V6);
         Assert.Equal(0ul, Machine.Unanswered);
-        _test.Reported();
+        _test.FlushReports();
         Assert.DoesNotContain(_test.Transitions, transition => transition.Remark is not null);
     }
 
     [Fact]
-    public void Answers_to_others_do_not_count()
+    public void Unrelated_replies_do_not_count()
     {
-        Ask(2, Gateway);
-        Answer(Gateway, 0x0a4d0066);
-        Answer(Client, Held);
+        StartProbing(2, Gateway);
+        ReceiveReply(Gateway, 0x0a4d0066);
+        ReceiveReply(Client, Held);
         Assert.NotEqual(0ul, Machine.Unanswered);
     }
 
     [Fact]
-    public void Questions_are_bounded_with_gateways_first_and_each_in_its_family()
+    public void Probes_are_limited_start_with_gateways_and_match_the_address_family()
     {
         Neighbour[] many = [Gateway, GatewayV6, .. Enumerable.Range(2, 99).Select(i => Client with { Address = (uint)i })];
-        var questions = Question.About([Held, V6], many, vips: 1);
-        Assert.Equal(Question.Most, questions.Length);
-        Assert.Equal([new Question(Gateway, Held), new Question(GatewayV6, V6)], questions[..2]);
-        Assert.Equal(questions[..2], Question.About([Held, V6], many, vips: 250));
-        Assert.Equal(questions[..10], Question.About([Held, V6], many, vips: 51));
+        var probes = NeighbourProbe.Create([Held, V6], many, vipCount: 1);
+        Assert.Equal(NeighbourProbe.MaxPerVip, probes.Length);
+        Assert.Equal([new NeighbourProbe(Gateway, Held), new NeighbourProbe(GatewayV6, V6)], probes[..2]);
+        Assert.Equal(probes[..2], NeighbourProbe.Create([Held, V6], many, vipCount: 250));
+        Assert.Equal(probes[..10], NeighbourProbe.Create([Held, V6], many, vipCount: 51));
     }
 
     private VipMachine Machine => _test.Link.ByVrid[51]!;
 
-    private void Ask(int verify, params Neighbour[] neighbours)
+    private void StartProbing(int verify, params Neighbour[] neighbours)
     {
         var vip = Vip(addresses: ["10.77.0.101", HeldV6]);
         _test.Vips.Open(vip with { Garp = vip.Garp with { Verify = verify } }, 100, _test.Link);
-        _test.PassUntil(() => !_test.NeighboursSought.IsEmpty);
+        _test.RunUntil(() => !_test.NeighbourRequests.IsEmpty);
         Assert.Equal(VipState.Master, _test.StateOf(51));
-        _test.Loop.Announcer.TakeQuestions(Machine, Question.About([Held, V6], neighbours, vips: 1));
+        _test.Loop.Announcer.StartProbes(Machine, NeighbourProbe.Create([Held, V6], neighbours, vipCount: 1));
     }
 
-    private void Answer(Neighbour neighbour, WireAddress to)
+    private void ReceiveReply(Neighbour neighbour, WireAddress to)
     {
         var frame = new byte[NeighbourAdvert.FrameSize];
         int length;
@@ -97,12 +97,12 @@ public sealed class NeighbourLoopTests : IDisposable
         }
         else
         {
-            length = ArpFrame.WriteQuestion(frame, neighbour.Mac, neighbour.Address.V4, _test.Link.Mac, to.V4);
+            length = ArpFrame.WriteRequest(frame, neighbour.Mac, neighbour.Address.V4, _test.Link.Mac, to.V4);
             frame[EthernetHeader.Size + 7] = (byte)ArpFrame.Reply;
         }
 
-        _test.Link.Take(frame.AsSpan(0, length));
-        _test.Loop.Pass();
+        _test.Link.Accept(frame.AsSpan(0, length));
+        _test.Loop.ProcessPending();
     }
 
     private static string Text(byte[] frame) => ArpFrame.TryRead(frame, out var arp)

@@ -20,7 +20,7 @@ public sealed class OwnerPriorityLoopTests : IDisposable
     {
         StallAsOwner();
 
-        _test.Hear(OwnerPriority.Holding);
+        _test.ReceiveAdvert(OwnerPriority.Holding);
 
         Assert.Equal((VipState.Backup, OwnerPriority.Isolated), (_test.StateOf(51), Priority));
     }
@@ -30,10 +30,10 @@ public sealed class OwnerPriorityLoopTests : IDisposable
     {
         StallAsOwner();
 
-        _test.Loop.Pass();
+        _test.Loop.ProcessPending();
 
         Assert.Equal(OwnerPriority.Isolated, Priority);
-        _test.PassUntil(() => Priority == OwnerPriority.Planned);
+        _test.RunUntil(() => Priority == OwnerPriority.Planned);
     }
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class OwnerPriorityLoopTests : IDisposable
     private void StallAsOwner()
     {
         _test.Vips.Open(Vip(), OwnerPriority.Planned, _test.Link);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         Thread.Sleep(Stall);
     }
 }

@@ -12,7 +12,7 @@ public sealed class PrivilegesTests
     [InlineData("0000000000000000", "CAP_NET_ADMIN")]
     [InlineData("0000000000002000", "CAP_NET_ADMIN")]
     [InlineData("0000000000001000", "CAP_NET_RAW")]
-    public void Missing_one_is_named_in_one_sentence(string held, string name)
+    public void Missing_capability_is_named_in_one_sentence(string held, string name)
     {
         var failure = Assert.Throws<LinkException>(() => Privileges.Demand([$"CapEff:\t{held}"]));
         Assert.Contains(name, failure.Message, StringComparison.Ordinal);

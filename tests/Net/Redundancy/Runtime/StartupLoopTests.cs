@@ -13,19 +13,19 @@ public sealed class StartupLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Delayed_vip_takes_no_part_whatever_happens_until_its_time_has_come()
+    public void Delayed_vip_ignores_all_events_until_the_delay_expires()
     {
         var delay = TimeSpan.FromMilliseconds(500);
         _test.Vips.Open(Vip() with { StartupDelay = delay }, 100, _test.Link);
         _test.Vips.SetTrack("uplink", default, "passed");
-        _test.Loop.Links.Deafen(_test.Link);
+        _test.Loop.Links.OnCaptureStopped(_test.Link);
         _test.Restore(new Net.Link.InterfaceInfo("eth0", 7, true, _test.Link.Mac, []));
-        _test.Hear(0);
+        _test.ReceiveAdvert(0);
         if (_since.Elapsed < delay)
             Assert.Equal(VipState.Initialize, _test.StateOf(51));
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         Assert.True(_since.Elapsed > delay);
-        Assert.Equal(["web Initialize-Backup startup", "web Backup-Master masterNoResponse"], _test.Reported());
+        Assert.Equal(["web Initialize-Backup startup", "web Backup-Master masterNoResponse"], _test.FlushReports());
     }
 
     [Fact]
@@ -33,8 +33,8 @@ public sealed class StartupLoopTests : IDisposable
     {
         _test.Vips.Open(Vip() with { StartupDelay = TimeSpan.FromMilliseconds(300) }, 100, _test.Link);
         _test.Vips.Close("web", "test");
-        _test.PassUntil(() => _since.ElapsedMilliseconds > 400);
-        Assert.Equal(["web Initialize-Initialize closed: test"], _test.Reported());
+        _test.RunUntil(() => _since.ElapsedMilliseconds > 400);
+        Assert.Equal(["web Initialize-Initialize closed: test"], _test.FlushReports());
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class StartupLoopTests : IDisposable
         _test.Vips.SetTrack("uplink", new Net.Model.TrackEffect(false, -50), "lost");
         Assert.Equal(VipState.Master, _test.StateOf(51));
         Assert.Equal(255, _test.LastAdvert[36]);
-        _test.PassUntil(() => _since.ElapsedMilliseconds > 300);
+        _test.RunUntil(() => _since.ElapsedMilliseconds > 300);
         Assert.Empty(_test.Held);
         Assert.Equal(0, _test.Renewals);
     }

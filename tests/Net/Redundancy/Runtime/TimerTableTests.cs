@@ -50,5 +50,5 @@ public sealed class TimerTableTests
     }
 
     private (int, RedundancyTimer, long)? Take(long now) =>
-        _timers.TryTake(now, out var slot, out var timer, out var due) ? (slot, timer, due) : null;
+        _timers.TryDequeueDue(now, out var slot, out var timer, out var due) ? (slot, timer, due) : null;
 }

@@ -4,7 +4,7 @@ using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>What tracks do to the machines of the VIPs that name them.</summary>
+/// <summary>Tests how tracks affect the state machines of the VIPs that use them.</summary>
 public sealed class TrackLoopTests : IDisposable
 {
     private static readonly TrackEffect Fault = new(true, 0);
@@ -16,13 +16,13 @@ public sealed class TrackLoopTests : IDisposable
     [Fact]
     public void Fault_releases_at_once_and_its_end_lets_the_machine_listen_again()
     {
-        Master("uplink");
+        BecomeMaster("uplink");
         _test.Vips.SetTrack("uplink", Fault, "no carrier");
         Assert.Empty(_test.Held);
         Assert.Equal(VipState.Initialize, _test.StateOf(51));
         Assert.Equal(0, _test.LastAdvert[36]);      // the priority
         _test.Vips.SetTrack("uplink", default, "carrier");
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         Assert.Equal(
             [
                 "web Initialize-Backup startup",
@@ -31,13 +31,13 @@ public sealed class TrackLoopTests : IDisposable
                 "web Initialize-Backup tracks passed",
                 "web Backup-Master masterNoResponse",
             ],
-            _test.Reported());
+            _test.FlushReports());
     }
 
     [Fact]
     public void Vip_that_does_not_name_the_track_stays()
     {
-        Master("other");
+        BecomeMaster("other");
         _test.Vips.SetTrack("uplink", Fault, "");
         Assert.Equal(VipState.Master, _test.StateOf(51));
     }
@@ -53,11 +53,11 @@ public sealed class TrackLoopTests : IDisposable
     }
 
     [Fact]
-    public void Fault_outlasts_the_return_of_the_link_and_the_link_the_end_of_the_fault()
+    public void Vip_stays_out_until_both_link_and_track_have_recovered()
     {
-        Master("uplink");
+        BecomeMaster("uplink");
         _test.Vips.SetTrack("uplink", Fault, "");
-        _test.Loop.Links.Deafen(_test.Link);
+        _test.Loop.Links.OnCaptureStopped(_test.Link);
         _test.Vips.SetTrack("uplink", default, "");
         Assert.Equal(VipState.Initialize, _test.StateOf(51));
         _test.Vips.SetTrack("uplink", Fault, "");
@@ -68,9 +68,9 @@ public sealed class TrackLoopTests : IDisposable
     }
 
     [Fact]
-    public void Two_faults_are_over_when_both_are()
+    public void Vip_stays_out_until_both_faults_have_cleared()
     {
-        Master("a", "b");
+        BecomeMaster("a", "b");
         _test.Vips.SetTrack("a", Fault, "");
         _test.Vips.SetTrack("b", Fault, "");
         _test.Vips.SetTrack("a", default, "");
@@ -85,7 +85,7 @@ public sealed class TrackLoopTests : IDisposable
     [InlineData(100, 100, OwnerPriority.MaxBackup)]
     public void Weights_add_up_within_the_range_and_follow_the_plan(int first, int second, byte effective)
     {
-        Master("a", "b");
+        BecomeMaster("a", "b");
         _test.Vips.SetTrack("a", new(false, first), "");
         _test.Vips.SetTrack("b", new(false, second), "");
         Assert.Equal(effective, Priority());
@@ -100,7 +100,7 @@ public sealed class TrackLoopTests : IDisposable
     [Fact]
     public void Dropped_track_is_forgotten_by_the_vip()
     {
-        Master("uplink");
+        BecomeMaster("uplink");
         _test.Vips.SetTrack("uplink", Fault, "");
         _test.Vips.Open(Vip(), 100, _test.Link);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
@@ -108,9 +108,9 @@ public sealed class TrackLoopTests : IDisposable
 
     private int Priority() => _test.Link.ByVrid[51]!.State.Priority;
 
-    private void Master(params ReadOnlySpan<string> tracks)
+    private void BecomeMaster(params ReadOnlySpan<string> tracks)
     {
         _test.Vips.Open(Vip() with { Track = [.. tracks] }, 100, _test.Link);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
     }
 }

@@ -5,7 +5,7 @@ using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>What subscribers hear of a VIP's steps, and which cause each names.</summary>
+/// <summary>Tests the transitions that subscribers receive, and their causes.</summary>
 public sealed class TransitionReportTests : IDisposable
 {
     private readonly LoopUnderTest _test = new();
@@ -15,83 +15,83 @@ public sealed class TransitionReportTests : IDisposable
     [Fact]
     public void Vip_that_is_opened_without_a_link_is_reported_as_such()
     {
-        _test.Loop.Links.Deafen(_test.Link);
+        _test.Loop.Links.OnCaptureStopped(_test.Link);
         _test.Vips.Open(Vip(), 100, _test.Link);
-        Assert.Equal(["web Initialize-Initialize link down"], _test.Reported());
+        Assert.Equal(["web Initialize-Initialize link down"], _test.FlushReports());
     }
 
     [Fact]
-    public void Subscriber_hears_whether_a_backup_has_returned_or_was_master_before()
+    public void Report_distinguishes_a_returning_backup_from_a_former_master()
     {
-        var heard = new List<(VipState, bool)>();
+        var received = new List<(VipState, bool)>();
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.Vips.Subscribe(new Subscription(step => heard.Add((step.To, step.IsReturn))));
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.Hear(200);
-        _test.Reported();
-        Assert.Equal([(VipState.Backup, true), (VipState.Master, false), (VipState.Backup, false)], heard);
+        _test.Vips.Subscribe(new Subscription(step => received.Add((step.To, step.IsReturn))));
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.ReceiveAdvert(200);
+        _test.FlushReports();
+        Assert.Equal([(VipState.Backup, true), (VipState.Master, false), (VipState.Backup, false)], received);
     }
 
     [Fact]
-    public void Subscriber_hears_what_brought_each_step_about()
+    public void Each_transition_reports_its_trigger()
     {
-        var heard = new List<TransitionCause>();
+        var received = new List<TransitionCause>();
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.Vips.Subscribe(new Subscription(step => heard.Add(step.Trigger)));
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.Hear(200);
-        _test.Reported();
-        Assert.Equal([TransitionCause.Startup, TransitionCause.MasterNoResponse, TransitionCause.HigherPriority], heard);
+        _test.Vips.Subscribe(new Subscription(step => received.Add(step.Trigger)));
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.ReceiveAdvert(200);
+        _test.FlushReports();
+        Assert.Equal([TransitionCause.Startup, TransitionCause.MasterNoResponse, TransitionCause.HigherPriority], received);
     }
 
     [Fact]
-    public void Subscriber_hears_when_it_knows_all_that_was_there_before()
+    public void Subscriber_is_notified_after_the_initial_states()
     {
-        var heard = new List<string>();
+        var received = new List<string>();
         _test.Vips.Open(Vip(), 100, _test.Link);
         _test.Vips.Open(Vip("www", 52), 100, _test.Link);
-        _test.Vips.Subscribe(new Subscription(step => heard.Add(step.Vip)), () => heard.Add("all"));
+        _test.Vips.Subscribe(new Subscription(step => received.Add(step.Vip)), () => received.Add("all"));
         _test.Vips.Close("web", "reload");
-        _test.Reported();
-        Assert.Equal(["web", "www", "all", "web"], heard);
+        _test.FlushReports();
+        Assert.Equal(["web", "www", "all", "web"], received);
     }
 
     [Fact]
     public void Changed_priority_is_reported_with_the_time_and_cause_of_the_state()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         _test.Vips.SetPriority("web", 77, "plan");
         _test.Vips.SetPriority("web", 77, "another plan");
 
-        _test.Reported();
+        _test.FlushReports();
         var (entered, changed) = (_test.Transitions.ElementAt(1), Assert.Single(_test.Transitions.Skip(2)));
         Assert.Equal((VipState.Master, VipState.Master, 77), (changed.From, changed.To, changed.Priority));
         Assert.Equal((entered.Cause, entered.Timestamp), (changed.Cause, changed.Timestamp));
     }
 
     [Fact]
-    public void Cause_told_after_an_opening_counts_too()
+    public void Cause_given_after_reopening_is_reported()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.Hear(150);
+        _test.ReceiveAdvert(150);
         _test.Vips.Open(Vip(), 200, _test.Link);
         _test.Vips.SetPriority("web", 200, "plan 7");
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
-        Assert.Equal("web Backup-Master preempted: plan 7", _test.Reported()[^1]);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        Assert.Equal("web Backup-Master preempted: plan 7", _test.FlushReports()[^1]);
     }
 
     [Fact]
-    public void Cause_of_a_planned_move_is_told_with_it_and_not_with_a_crash()
+    public void Plan_cause_is_reported_for_a_planned_move_but_not_for_a_crash()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.Hear(150);
+        _test.ReceiveAdvert(150);
         _test.Vips.SetPriority("web", 200, "plan 7");
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         _test.Vips.SetPriority("web", 100, "plan 8");
-        _test.Hear(150);
+        _test.ReceiveAdvert(150);
         _test.Vips.SetPriority("web", 99, "plan 9");
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         Assert.Equal(
             [
                 "web Initialize-Backup startup",
@@ -102,7 +102,7 @@ public sealed class TransitionReportTests : IDisposable
                 "web Backup-Backup higher priority heard",
                 "web Backup-Master masterNoResponse",
             ],
-            _test.Reported());
+            _test.FlushReports());
     }
 
     [Fact]
@@ -110,10 +110,10 @@ public sealed class TransitionReportTests : IDisposable
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         for (var i = 0; i < 3; i++)
-            _test.Hear(150);
+            _test.ReceiveAdvert(150);
         _test.Vips.SetPriority("web", 200, "plan 7");
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.Reported();
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.FlushReports();
         Assert.Equal(
             [
                 "web: Startup: Initialize to Backup, priority 100",

@@ -21,7 +21,7 @@ public sealed class UnicastLoopTests : IDisposable
     [Fact]
     public void Each_other_peer_gets_an_advert_of_its_own_and_the_group_none()
     {
-        Master(Peers());
+        BecomeMaster(Peers());
         Assert.Equal([First, Second], _test.Packets.Take(2).Select(packet => packet.To.V4));
         Assert.True(_test.LastAdvert.IsEmpty);
         Assert.All(_test.Packets, packet =>
@@ -36,9 +36,9 @@ public sealed class UnicastLoopTests : IDisposable
     [Theory]
     [InlineData(VrrpChecksum.PseudoHeader, true)]
     [InlineData(VrrpChecksum.MessageOnly, false)]
-    public void Checksum_covers_what_the_settings_say(VrrpChecksum checksum, bool withPseudoHeader)
+    public void Checksum_setting_controls_the_pseudo_header(VrrpChecksum checksum, bool withPseudoHeader)
     {
-        Master(Peers() with { Checksum = checksum });
+        BecomeMaster(Peers() with { Checksum = checksum });
         AdvertPacket.TryRead(_test.Packets[0].Frame, out var packet);
         var sum = InternetChecksum.Add(packet.Message);
         if (withPseudoHeader)
@@ -55,69 +55,69 @@ public sealed class UnicastLoopTests : IDisposable
     [InlineData(Own, Own, 255, DropReason.OwnFrame)]
     public void Only_adverts_from_a_peer_to_this_node_count(uint source, uint destination, byte timeToLive, DropReason? reason)
     {
-        Master(Peers() with { UnicastMinTtl = 255 });
-        Hear(source, destination, timeToLive);
+        BecomeMaster(Peers() with { UnicastMinTtl = 255 });
+        ReceiveAdvert(source, destination, timeToLive);
         Assert.Equal(reason is null ? VipState.Backup : VipState.Master, _test.StateOf(51));
         Assert.Equal(reason is null ? [] : [$"{reason}"], _test.Drops.Read().Keys);
     }
 
     [Fact]
-    public void Peers_behind_routers_count_unless_the_settings_say_otherwise()
+    public void Routed_peers_are_accepted_by_default()
     {
-        Master(Peers());
-        Hear(First, Own, 64);
+        BecomeMaster(Peers());
+        ReceiveAdvert(First, Own, 64);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
     }
 
     [Fact]
     public void Unicast_advert_for_a_vip_without_peers_is_refused()
     {
-        Master(Vip());
-        Hear(First, Own, 255);
+        BecomeMaster(Vip());
+        ReceiveAdvert(First, Own, 255);
         Assert.Equal(["WrongDestination"], _test.Drops.Read().Keys);
     }
 
     [Fact]
-    public void Global_peers_of_ipv6_are_spoken_to_from_a_global_address()
+    public void Adverts_to_global_ipv6_peers_use_a_global_source()
     {
         WireAddress own = Ipv6Frames.Address("2001:db8:77::11"), peer = Ipv6Frames.Address("2001:db8:77::12");
-        _test.Loop.Links.TakeV6(_test.Link, new InterfaceInfo("eth0", 7, true, _test.Link.Mac, [])
+        _test.Loop.Links.OnV6Available(_test.Link, new InterfaceInfo("eth0", 7, true, _test.Link.Mac, [])
         {
             LinkLocal = Ipv6Frames.Address("fe80::b"),
             GlobalsV6 = [Ipv6Frames.Address("2001:db8:1::11"), own],
         });
-        Master(Vip(addresses: "2001:db8:77::101") with { UnicastPeers = [own.ToIPAddress(), peer.ToIPAddress()] });
+        BecomeMaster(Vip(addresses: "2001:db8:77::101") with { UnicastPeers = [own.ToIPAddress(), peer.ToIPAddress()] });
         Assert.All(_test.Packets, packet => Assert.Equal(peer, packet.To));
         AdvertPacket.TryRead(_test.Packets[0].Frame, out var advert);
         Assert.Equal(own, advert.Source);
     }
 
     [Fact]
-    public void Peers_on_the_second_address_of_the_interface_are_spoken_to_from_there()
+    public void Adverts_to_peers_on_a_second_subnet_use_that_source_address()
     {
         const uint own = 0xac10000b, peer = 0xac10000c;
-        _test.Link.TakeAddresses(new InterfaceInfo("eth0", 7, true, _test.Link.Mac, [Own, own]) { OwnV4 = [Own, own] });
-        Master(Vip() with { UnicastPeers = [((WireAddress)own).ToIPAddress(), ((WireAddress)peer).ToIPAddress()] });
+        _test.Link.UpdateAddresses(new InterfaceInfo("eth0", 7, true, _test.Link.Mac, [Own, own]) { OwnV4 = [Own, own] });
+        BecomeMaster(Vip() with { UnicastPeers = [((WireAddress)own).ToIPAddress(), ((WireAddress)peer).ToIPAddress()] });
         Assert.All(_test.Packets, packet => Assert.Equal(peer, packet.To.V4));
         AdvertPacket.TryRead(_test.Packets[0].Frame, out var advert);
         Assert.Equal(own, advert.Source.V4);
-        Hear(peer, own, 255);
+        ReceiveAdvert(peer, own, 255);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
     }
 
     [Fact]
     public void Adverts_to_peers_allocate_nothing()
     {
-        Master(Peers());
+        BecomeMaster(Peers());
         _test.Packets.Clear();
         _test.KeepPackets = false;
-        Allocations.AreNone(() => Run(20));
+        Allocations.AssertNone(() => Run(20));
 
         void Run(int adverts)
         {
             var end = _test.Loop.Sender.Sent + adverts;
             while (_test.Loop.Sender.Sent < end)
-                _test.Loop.Pass();
+                _test.Loop.ProcessPending();
         }
     }
 
@@ -126,17 +126,17 @@ public sealed class UnicastLoopTests : IDisposable
         UnicastPeers = [.. new[] { Own, First, Second }.Select(peer => ((WireAddress)peer).ToIPAddress())],
     };
 
-    private void Master(VipSettings vip)
+    private void BecomeMaster(VipSettings vip)
     {
         _test.Vips.Open(vip, 100, _test.Link);
-        _test.PassUntil(() => _test.Link.Find(51, vip.IsV6)!.State.State == VipState.Master);
+        _test.RunUntil(() => _test.Link.Find(51, vip.IsV6)!.State.State == VipState.Master);
     }
 
-    private void Hear(WireAddress source, WireAddress destination, byte timeToLive)
+    private void ReceiveAdvert(WireAddress source, WireAddress destination, byte timeToLive)
     {
         var frame = new byte[VrrpAdvert.FrameSize(source, 1)];
         VrrpAdvert.Write(frame, new AdvertPath(default, source, destination), 51, 200, 1, [10, 77, 0, 101], VrrpChecksum.PseudoHeader);
-        _test.Link.Take(VrrpFrames.WithIpByte(frame, 8, timeToLive));
-        _test.Loop.Pass();
+        _test.Link.Accept(VrrpFrames.WithIpByte(frame, 8, timeToLive));
+        _test.Loop.ProcessPending();
     }
 }

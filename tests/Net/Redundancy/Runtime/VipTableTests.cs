@@ -21,7 +21,7 @@ public sealed class VipTableTests : IDisposable
     {
         var costs = Enumerable.Range(1, Many).Select(CostOfAdding).ToList();
 
-        // The least of several: now and then a list grows.
+        // Take the minimum of several, because a list occasionally grows.
         Assert.InRange(costs[^10..].Min() - costs[..10].Min(), 0, 2 * Many * Unsafe.SizeOf<WireAddress>());
     }
 
@@ -31,12 +31,12 @@ public sealed class VipTableTests : IDisposable
         var slow = _table.Add(Vip("slow", 1, "10.77.1.1") with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
         var fast = _table.Add(Vip("fast", 2, "10.77.1.2", "10.77.1.3"), 100, _test.Link);
         Assert.Equal(["10.77.1.1", "10.77.1.2", "10.77.1.3"], _test.Link.Watched.Select(address => $"{address}"));
-        Assert.InRange(_table.Room.Length, 3, int.MaxValue);
-        Assert.Equal(Ticks.PerSecond / 100, _table.ShortestInterval);
+        Assert.InRange(_table.RenewalBuffer.Length, 3, int.MaxValue);
+        Assert.Equal(Ticks.PerSecond / 100, _table.MinInterval);
 
         _table.Remove(fast);
         Assert.Equal([slow.Addresses[0].Address], _test.Link.Watched);
-        Assert.Equal(Ticks.PerSecond, _table.ShortestInterval);
+        Assert.Equal(Ticks.PerSecond, _table.MinInterval);
     }
 
     private long CostOfAdding(int number)

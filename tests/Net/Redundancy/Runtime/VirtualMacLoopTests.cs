@@ -7,7 +7,7 @@ using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>A VIP at the virtual router's own hardware address.</summary>
+/// <summary>Tests a VIP that uses the virtual router's MAC address.</summary>
 public sealed class VirtualMacLoopTests : IDisposable
 {
     private const int LinkIndex = 21;
@@ -24,24 +24,24 @@ public sealed class VirtualMacLoopTests : IDisposable
     {
         _test.Vips.Open(VirtualVip(), 100, _test.Link);
         Assert.Equal(VipState.Initialize, _test.StateOf(51));
-        var machine = Assert.Single(_test.LinksWanted);
-        _test.Loop.VipLinks.Take(machine, LinkIndex);
+        var machine = Assert.Single(_test.LinksRequested);
+        _test.Loop.VipLinks.OnLinkCreated(machine, LinkIndex);
         Assert.Empty(_test.Raised);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         Assert.Equal([LinkIndex], _test.Raised);
         Assert.Equal([Held], _test.Held);
     }
 
     [Fact]
-    public void Master_speaks_from_the_virtual_mac_and_who_yields_or_asks_from_its_own()
+    public void Master_sends_from_the_virtual_mac_and_a_backup_from_its_own()
     {
         _test.KeepFrames = true;
-        var machine = Master();
-        Assert.Equal(_test.Link.Mac, SourceOf(_test.Frames[0]));        // it has asked who has the address
+        var machine = BecomeMaster();
+        Assert.Equal(_test.Link.Mac, SourceOf(_test.Frames[0]));        // the initial probe for the address
         Assert.All(_test.Frames.Skip(1), frame => Assert.Equal(Virtual, SourceOf(frame)));
         Assert.Contains(_test.Frames, frame => ArpFrame.TryRead(frame, out var arp) && arp.SenderMac == Virtual);
         _test.Frames.Clear();
-        _test.Hear(200);
+        _test.ReceiveAdvert(200);
         Assert.Equal(VipState.Backup, machine.State.State);
         Assert.Equal(_test.Link.Mac, SourceOf(Assert.Single(_test.Frames)));
         Assert.Equal([machine], _test.LinksLowered);
@@ -53,109 +53,109 @@ public sealed class VirtualMacLoopTests : IDisposable
     [Fact]
     public void Release_is_sent_from_the_virtual_mac()
     {
-        Master();
+        BecomeMaster();
         _test.Vips.Close("web", "test");
         _test.Vips.Close("web", "test");
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Initialize);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Initialize);
         Assert.Equal(DropReason.None, VrrpAdvert.TryRead(_test.LastAdvert, out var advert));
         Assert.Equal((0, Virtual), (advert.Priority, SourceOf(_test.LastAdvert)));
     }
 
     [Fact]
-    public void Adverts_come_from_the_own_mac_if_the_settings_say_so()
+    public void Adverts_use_the_interface_mac_when_configured()
     {
-        Master(VirtualVip() with { VirtualMac = new VirtualMacSettings("vrrp.51", FromOwnMac: true) });
+        BecomeMaster(VirtualVip() with { VirtualMac = new VirtualMacSettings("vrrp.51", FromOwnMac: true) });
         Assert.Equal(_test.Link.Mac, SourceOf(_test.LastAdvert));
         Assert.Equal(Virtual, SourceOf(_test.LastAnnouncement));
     }
 
     [Fact]
-    public void Own_frames_that_come_back_wake_nobody_and_a_peers_are_heard()
+    public void Looped_back_frames_are_filtered_and_peer_frames_are_received()
     {
-        var machine = Master();
-        _test.Link.Take(_test.LastAdvert);
-        _test.Link.Take(_test.LastAnnouncement);
+        var machine = BecomeMaster();
+        _test.Link.Accept(_test.LastAdvert);
+        _test.Link.Accept(_test.LastAnnouncement);
         Assert.Equal(0, _test.Link.Frames.Count);
         Span<byte> frame = stackalloc byte[VrrpAdvert.FrameSize(PeerAddress, 1)];
         VrrpAdvert.Write(frame, AdvertPath.ToGroup(Virtual, PeerAddress), 51, 200, 1, [10, 77, 0, 101], VrrpChecksum.PseudoHeader);
-        _test.Link.Take(frame);
-        _test.Loop.Pass();
+        _test.Link.Accept(frame);
+        _test.Loop.ProcessPending();
         Assert.Equal(VipState.Backup, machine.State.State);
         Assert.Empty(_test.Drops.Read());
     }
 
     [Fact]
-    public void Only_an_answer_to_the_virtual_mac_proves_that_it_was_learned()
+    public void Only_a_reply_to_the_virtual_mac_proves_that_it_was_learned()
     {
-        var machine = Master(VirtualVip() with { Garp = VirtualVip().Garp with { Verify = 3 } });
+        var machine = BecomeMaster(VirtualVip() with { Garp = VirtualVip().Garp with { Verify = 3 } });
         var neighbour = new MacAddress(0x0200_0000_0050);
-        _test.Loop.Announcer.TakeQuestions(machine, [new Question(new Neighbour(0x0a4d0001, neighbour, IsGateway: false), Held.Address)]);
-        Assert.True(ArpFrame.TryRead(_test.LastAnnouncement, out var question));
-        Assert.Equal((Virtual, 0x0a4d0065u), (question.SenderMac, question.SenderIp));
+        _test.Loop.Announcer.StartProbes(machine, [new NeighbourProbe(new Neighbour(0x0a4d0001, neighbour, IsGateway: false), Held.Address)]);
+        Assert.True(ArpFrame.TryRead(_test.LastAnnouncement, out var probe));
+        Assert.Equal((Virtual, 0x0a4d0065u), (probe.SenderMac, probe.SenderIp));
         foreach (var (to, left) in new[] { (_test.Link.Mac, 1ul), (Virtual, 0ul) })
         {
-            var answer = new byte[ArpFrame.FrameSize];
-            ArpFrame.WriteQuestion(answer, neighbour, 0x0a4d0001, to, 0x0a4d0065);
-            answer[21] = (byte)ArpFrame.Reply;      // RFC 826: operation
-            _test.Link.Take(answer);
-            _test.Loop.Pass();
+            var reply = new byte[ArpFrame.FrameSize];
+            ArpFrame.WriteRequest(reply, neighbour, 0x0a4d0001, to, 0x0a4d0065);
+            reply[21] = (byte)ArpFrame.Reply;      // RFC 826: operation
+            _test.Link.Accept(reply);
+            _test.Loop.ProcessPending();
             Assert.Equal(left, machine.Unanswered);
         }
     }
 
     [Fact]
-    public void Lost_link_is_left_and_asked_for_again()
+    public void Deleted_link_is_released_and_requested_again()
     {
-        var machine = Master();
-        _test.LinksWanted.Clear();
-        _test.Loop.VipLinks.Follow(new LinkNotice(LinkIndex, HasCarrier: false, IsGone: true));
+        var machine = BecomeMaster();
+        _test.LinksRequested.Clear();
+        _test.Loop.VipLinks.OnLinkNotice(new LinkNotice(LinkIndex, HasCarrier: false, IsGone: true));
         Assert.Equal(VipState.Initialize, machine.State.State);
-        Assert.Equal([machine], _test.LinksWanted);
-        _test.Loop.VipLinks.Take(machine, LinkIndex + 1);
-        _test.PassUntil(() => machine.State.State == VipState.Master);
+        Assert.Equal([machine], _test.LinksRequested);
+        _test.Loop.VipLinks.OnLinkCreated(machine, LinkIndex + 1);
+        _test.RunUntil(() => machine.State.State == VipState.Master);
         Assert.Contains(Held with { InterfaceIndex = LinkIndex + 1 }, _test.Held);
     }
 
     [Fact]
-    public void Link_that_was_put_down_under_a_master_is_put_up_again()
+    public void Master_brings_its_link_back_up()
     {
-        Master();
+        BecomeMaster();
         _test.Raised.Clear();
-        _test.Loop.VipLinks.Follow(new LinkNotice(LinkIndex, HasCarrier: false, IsGone: false));
+        _test.Loop.VipLinks.OnLinkNotice(new LinkNotice(LinkIndex, HasCarrier: false, IsGone: false));
         Assert.Equal([LinkIndex], _test.Raised);
     }
 
     [Fact]
-    public void Turning_it_off_or_on_or_adding_a_family_begins_anew_and_drops_the_link()
+    public void Changing_the_setting_or_adding_a_family_restarts_the_vip_and_drops_the_link()
     {
-        var machine = Master();
+        var machine = BecomeMaster();
         _test.Vips.Open(VirtualVip() with { Addresses = [.. VirtualVip().Addresses, .. Vip(addresses: "2001:db8:77::101").Addresses] }, 100, _test.Link);
         Assert.Equal([machine], _test.LinksDropped);
-        Assert.Equal(2, _test.LinksWanted.Count);
+        Assert.Equal(2, _test.LinksRequested.Count);
         _test.Vips.Open(Vip(), 100, _test.Link);
         Assert.Equal(2, _test.LinksDropped.Count);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
     }
 
     [Fact]
-    public void Link_that_is_made_too_late_is_no_ones()
+    public void Link_created_after_close_is_ignored()
     {
         _test.Vips.Open(VirtualVip(), 100, _test.Link);
-        var machine = Assert.Single(_test.LinksWanted);
+        var machine = Assert.Single(_test.LinksRequested);
         _test.Vips.Close("web", "test");
         Assert.Equal([machine], _test.LinksDropped);
-        _test.Loop.VipLinks.Take(machine, LinkIndex);
+        _test.Loop.VipLinks.OnLinkCreated(machine, LinkIndex);
         Assert.Equal(VipState.Initialize, machine.State.State);
     }
 
     private static VipSettings VirtualVip() => Vip() with { VirtualMac = new VirtualMacSettings("vrrp.51", FromOwnMac: false) };
 
-    private VipMachine Master(VipSettings? vip = null)
+    private VipMachine BecomeMaster(VipSettings? vip = null)
     {
         _test.Vips.Open(vip ?? VirtualVip(), 100, _test.Link);
-        var machine = _test.LinksWanted[^1];
-        _test.Loop.VipLinks.Take(machine, LinkIndex);
-        _test.PassUntil(() => machine.State.State == VipState.Master);
+        var machine = _test.LinksRequested[^1];
+        _test.Loop.VipLinks.OnLinkCreated(machine, LinkIndex);
+        _test.RunUntil(() => machine.State.State == VipState.Master);
         return machine;
     }
 

@@ -4,7 +4,7 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>VRRP version 2 through the loop; a release makes it quick.</summary>
+/// <summary>Tests VRRP version 2 through the loop. A release advert keeps the tests fast.</summary>
 public sealed class Vrrp2LoopTests : IDisposable
 {
     private static readonly VipSettings Vip = LoopUnderTest.Vip() with
@@ -19,14 +19,14 @@ public sealed class Vrrp2LoopTests : IDisposable
     public Vrrp2LoopTests()
     {
         _test.Vips.Open(Vip, 254, _test.Link);
-        Hear(0);
-        _test.PassUntil(() => _test.StateOf(51) == VipState.Master);
+        ReceiveAdvert(0);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
     }
 
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Advert_is_ours()
+    public void Advert_carries_the_configured_values()
     {
         Assert.Equal(DropReason.None, AdvertPacket.TryRead(_test.LastAdvert, out var packet));
         Assert.Equal(DropReason.None, Vrrp2Advert.TryRead(packet, out var advert));
@@ -35,13 +35,13 @@ public sealed class Vrrp2LoopTests : IDisposable
     }
 
     [Fact]
-    public void Higher_master_is_believed_with_our_password_address_and_interval_only()
+    public void Higher_master_is_accepted_only_with_matching_password_address_and_interval()
     {
-        Hear(255, password: "live");
-        Hear(255, seconds: 1);
-        Hear(255, address: 102);
+        ReceiveAdvert(255, password: "live");
+        ReceiveAdvert(255, seconds: 1);
+        ReceiveAdvert(255, address: 102);
         Assert.Equal(VipState.Master, _test.StateOf(51));
-        Hear(255);
+        ReceiveAdvert(255);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
         Assert.Equal(["BadAuthentication=1", "OtherAddresses=1", "OtherInterval=1"], _test.Drops.Read().Select(entry => $"{entry.Key}={entry.Value}"));
     }
@@ -49,16 +49,16 @@ public sealed class Vrrp2LoopTests : IDisposable
     [Fact]
     public void Version_3_of_the_same_id_is_counted_and_ignored()
     {
-        _test.Hear(255);
+        _test.ReceiveAdvert(255);
         Assert.Equal(VipState.Master, _test.StateOf(51));
         Assert.Equal(["OtherProtocol"], _test.Drops.Read().Keys);
     }
 
-    private void Hear(byte priority, byte seconds = 2, string password = "love", byte address = 101)
+    private void ReceiveAdvert(byte priority, byte seconds = 2, string password = "love", byte address = 101)
     {
         Span<byte> frame = stackalloc byte[Vrrp2Advert.FrameSize(1)];
         Vrrp2Advert.Write(frame, AdvertPath.ToGroup(default, 0x0a4d000c), 51, priority, seconds, [10, 77, 0, address], System.Text.Encoding.ASCII.GetBytes(password));
-        _test.Link.Take(frame);
-        _test.Loop.Pass();
+        _test.Link.Accept(frame);
+        _test.Loop.ProcessPending();
     }
 }

@@ -20,21 +20,21 @@ public sealed class WireObserverTests : IDisposable
     public void Backup_observes_the_owner_until_its_last_VIP_is_closed()
     {
         _test.Vips.Open(Vip() with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
-        _test.Hear(200, interval: 4000);
-        PassUntil(() => View.Owners.ContainsKey("web"));
+        _test.ReceiveAdvert(200, interval: 4000);
+        RunUntil(() => View.Owners.ContainsKey("web"));
         Assert.Equal(("10.77.0.12", "10.77.0.11"), (View.Owners["web"].Address, Assert.Single(View.OwnAddresses)));
 
         _test.Vips.CloseAll("test");
-        PassUntil(() => View.OwnAddresses.IsEmpty && View.Owners.IsEmpty);
+        RunUntil(() => View.OwnAddresses.IsEmpty && View.Owners.IsEmpty);
     }
 
     [Fact]
     public void Router_that_keeps_advertising_is_a_rival_of_the_master()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
-        PassUntil(() => _test.StateOf(51) == VipState.Master);
+        RunUntil(() => _test.StateOf(51) == VipState.Master);
 
-        PassUntil(() => !View.Rivals.IsEmpty, () => _test.Hear(100));
+        RunUntil(() => !View.Rivals.IsEmpty, () => _test.ReceiveAdvert(100));
 
         Assert.Equal("10.77.0.12", View.Rivals["web"]);
     }
@@ -43,11 +43,11 @@ public sealed class WireObserverTests : IDisposable
     public void Single_advertisement_is_not_a_rival()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
-        PassUntil(() => _test.StateOf(51) == VipState.Master);
+        RunUntil(() => _test.StateOf(51) == VipState.Master);
 
-        _test.Hear(100);
+        _test.ReceiveAdvert(100);
         SendHeartbeat(1);
-        PassUntil(() => View.Peers is [{ IsSilent: true }]);
+        RunUntil(() => View.Peers is [{ IsSilent: true }]);
 
         Assert.Empty(View.Rivals);
     }
@@ -57,15 +57,15 @@ public sealed class WireObserverTests : IDisposable
     {
         _test.KeepFrames = true;
         _test.Vips.Open(CarpVip() with { AddressOwner = true, IsAddressOwner = true }, 200, _test.Link);
-        PassUntil(() => _test.StateOf(51) == VipState.Master);
+        RunUntil(() => _test.StateOf(51) == VipState.Master);
         _test.Frames.Clear();
 
-        PassUntil(() => _test.Frames.Exists(IsProbe), () => _test.HearCarp(1, 0, "other"));
+        RunUntil(() => _test.Frames.Exists(IsProbe), () => _test.ReceiveCarpAdvert(1, 0, "other"));
         Assert.Empty(View.Rivals);
         var reply = new byte[ArpFrame.FrameSize];
         ArpFrame.WriteGratuitous(reply, ArpFrame.Reply, new MacAddress(0x0200_0000_00ee), 0x0a4d0065);
         BinaryPrimitives.WriteUInt32BigEndian(reply.AsSpan(38), 0x0a4d000b);
-        PassUntil(() => !View.Rivals.IsEmpty, () => _test.Link.Take(reply));
+        RunUntil(() => !View.Rivals.IsEmpty, () => _test.Link.Accept(reply));
 
         Assert.Equal("02:00:00:00:00:ee", View.Rivals["web"]);
 
@@ -76,12 +76,12 @@ public sealed class WireObserverTests : IDisposable
     public void Heartbeats_are_good_then_lossy_then_silent()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
-        PassUntil(() => View.Peers is [{ Reception: HeartbeatReception.Good }], () => SendHeartbeat(1));
-        PassUntil(() => View.Peers is [{ Reception: HeartbeatReception.Lossy }], () => SendHeartbeat(2));
-        PassUntil(() => View.Peers is [{ Reception: HeartbeatReception.Silent, Addresses: ["10.77.0.12"] }]);
+        RunUntil(() => View.Peers is [{ Reception: HeartbeatReception.Good }], () => SendHeartbeat(1));
+        RunUntil(() => View.Peers is [{ Reception: HeartbeatReception.Lossy }], () => SendHeartbeat(2));
+        RunUntil(() => View.Peers is [{ Reception: HeartbeatReception.Silent, Addresses: ["10.77.0.12"] }]);
     }
 
-    private void PassUntil(Func<bool> condition, Action? meanwhile = null) => _test.PassUntil(() =>
+    private void RunUntil(Func<bool> condition, Action? meanwhile = null) => _test.RunUntil(() =>
     {
         meanwhile?.Invoke();
         Thread.Sleep(5);
@@ -90,9 +90,9 @@ public sealed class WireObserverTests : IDisposable
 
     private void SendHeartbeat(uint step)
     {
-        var frame = new byte[Beat.LongestFrame];
-        var length = Beat.Write(frame, new MacAddress(0x0200_0000_0002), PeerWatch.IdOf("test"), 7, [LoopUnderTest.Peer]);
-        Beat.Renew(frame, _sequence += step, 0, Beat.Group);
-        _test.ToHear.Enqueue(frame[..length]);
+        var frame = new byte[Heartbeat.MaxFrameLength];
+        var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), HeartbeatMonitor.IdOf("test"), 7, [LoopUnderTest.Peer]);
+        Heartbeat.Update(frame, _sequence += step, 0, Heartbeat.Group);
+        _test.IncomingHeartbeats.Enqueue(frame[..length]);
     }
 }

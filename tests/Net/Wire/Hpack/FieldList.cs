@@ -4,16 +4,16 @@ using HaActors.Net.Wire.Hpack;
 namespace HaActors.Net.Tests.Wire.Hpack;
 
 /// <summary>Keeps the fields that a decoder finds, each as "name: value".</summary>
-internal sealed class FieldList(int most = int.MaxValue) : IFieldSink
+internal sealed class FieldList(int maxFields = int.MaxValue) : IFieldSink
 {
     private readonly List<string> _fields = [];
 
     public static string Text(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => $"{Encoding.Latin1.GetString(name)}: {Encoding.Latin1.GetString(value)}";
 
-    public bool Take(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    public bool TryAddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         _fields.Add(Text(name, value));
-        return _fields.Count < most;
+        return _fields.Count < maxFields;
     }
 
     /// <summary>Decodes a good block.</summary>
@@ -25,5 +25,5 @@ internal sealed class FieldList(int most = int.MaxValue) : IFieldSink
     }
 
     /// <summary>Decodes a block that may be bad.</summary>
-    public static HpackResult Try(HpackDecoder decoder, params byte[] block) => decoder.Decode(block, new FieldList());
+    public static HpackResult TryDecode(HpackDecoder decoder, params byte[] block) => decoder.Decode(block, new FieldList());
 }

@@ -22,51 +22,51 @@ public sealed class HpackDecoderTests
     [InlineData("00 84 ff ff ff ff 00", "the end of the string in a text")]
     [InlineData("00 82 1f ff 00", "8 bits behind the last letter")]
     [InlineData("00 81 18 00", "zeros behind the last letter")]
-    public void Block_against_the_rules_is_refused(string block, string why)
+    public void Malformed_block_is_rejected(string block, string why)
     {
         var bytes = Convert.FromHexString(block.Replace(" ", ""));
-        Assert.Equal((why, HpackResult.Malformed), (why, Try(_decoder, bytes)));
+        Assert.Equal((why, HpackResult.Malformed), (why, TryDecode(_decoder, bytes)));
     }
 
     [Theory]
     [InlineData(4096, "3f e1 1f", HpackResult.Done)]            // 4096
     [InlineData(8192, "3f e1 3f", HpackResult.Done)]            // 8192
     [InlineData(8192, "3f e2 3f", HpackResult.Malformed)]       // 8193
-    [InlineData(0, "3f e1 1f", HpackResult.Done)]               // 4096: it may not have heard of our setting yet
+    [InlineData(0, "3f e1 1f", HpackResult.Done)]               // 4096: the peer may not have received our setting yet
     [InlineData(4096, "20 3f e1 1f 82", HpackResult.Done)]      // 0, then 4096, then a field
-    public void Table_grows_as_far_as_the_other_side_was_told(int size, string block, HpackResult result) =>
-        Assert.Equal(result, Try(new HpackDecoder(size), Convert.FromHexString(block.Replace(" ", ""))));
+    public void Table_size_update_is_limited_to_the_advertised_size(int size, string block, HpackResult result) =>
+        Assert.Equal(result, TryDecode(new HpackDecoder(size), Convert.FromHexString(block.Replace(" ", ""))));
 
     [Theory]
     [InlineData(-1)]
     [InlineData(65536)]
-    public void Table_of_another_size_than_the_setting_may_have_is_refused(int size) => Assert.Throws<ArgumentOutOfRangeException>(() => new HpackDecoder(size));
+    public void Table_size_out_of_range_throws(int size) => Assert.Throws<ArgumentOutOfRangeException>(() => new HpackDecoder(size));
 
     [Fact]
     public void Block_that_is_cut_within_a_field_is_refused()
     {
         byte[] block = [0x40, 3, .. "abc"u8, 0x83, 0x1c, 0x64, 0x5f];
-        Assert.Equal(HpackResult.Done, Try(_decoder, block));
+        Assert.Equal(HpackResult.Done, TryDecode(_decoder, block));
         for (var length = 1; length < block.Length; length++)
-            Assert.Equal(HpackResult.Malformed, Try(new HpackDecoder(4096), block[..length]));
+            Assert.Equal(HpackResult.Malformed, TryDecode(new HpackDecoder(4096), block[..length]));
     }
 
     [Fact]
-    public void Fields_behind_the_last_one_wanted_still_reach_the_table()
+    public void Fields_after_the_sink_stops_are_still_added_to_the_table()
     {
-        var few = new FieldList(most: 1);
+        var few = new FieldList(maxFields: 1);
         Assert.Equal(HpackResult.Stopped, _decoder.Decode([0x40, 1, (byte)'a', 1, (byte)'1', 0x40, 1, (byte)'b', 1, (byte)'2'], few));
         Assert.Equal(["b: 2", "a: 1"], Of(_decoder, [Newest, Newest + 1]));
     }
 
     [Fact]
-    public void Name_outlives_the_field_that_it_is_taken_from()
+    public void Indexed_name_survives_the_eviction_of_its_field()
     {
-        // The third field takes the name of the first one, which has to go, and the text of the second one moves to where that was.
+        // The third field uses the name of the first, which is evicted, and the second field's text moves into that space.
         var (first, second, third) = (new string('1', 1500), new string('2', 1400), new string('3', 1600));
         Assert.Equal([$"name: {first}", $"b: {second}"], Of(_decoder, [0x40, 4, .. "name"u8, .. Raw(first), 0x40, 1, (byte)'b', .. Raw(second)]));
         Assert.Equal([$"name: {third}", $"name: {third}", $"b: {second}"], Of(_decoder, [0x7f, 0, .. Raw(third), Newest, Newest + 1]));
-        Assert.Equal(HpackResult.Malformed, Try(_decoder, Newest + 2));
+        Assert.Equal(HpackResult.Malformed, TryDecode(_decoder, Newest + 2));
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class HpackDecoderTests
     {
         Assert.Equal(["a: 1", "a: 1"], Of(_decoder, [0x40, 1, (byte)'a', 1, (byte)'1', Newest]));
         Assert.Single(Of(_decoder, [0x40, 1, (byte)'b', .. Raw(new string('v', 4064))]));
-        Assert.Equal(HpackResult.Malformed, Try(_decoder, Newest));
+        Assert.Equal(HpackResult.Malformed, TryDecode(_decoder, Newest));
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class HpackDecoderTests
     {
         Assert.Single(Of(_decoder, [0x20, 0x3f, 0xe1, 0x1f, 0x40, 1, (byte)'a', 1, (byte)'1']));
         _decoder.Reset();
-        Assert.Equal(HpackResult.Malformed, Try(_decoder, Newest));
+        Assert.Equal(HpackResult.Malformed, TryDecode(_decoder, Newest));
     }
 
     [Fact]
@@ -92,18 +92,18 @@ public sealed class HpackDecoderTests
         byte[] block = [0x82, 0x40, 0x81, 0x1f, .. Raw(new string('v', 100)), Newest, 0x7e, 1, (byte)'x'];
         for (var i = 0; i < 200; i++)
             Assert.Equal(HpackResult.Done, _decoder.Decode(block, sink));
-        Allocations.AreNone(() => _decoder.Decode(block, sink));
+        Allocations.AssertNone(() => _decoder.Decode(block, sink));
     }
 
-    /// <summary>A text of up to 16,510 bytes as it is.</summary>
+    /// <summary>Encodes a string of up to 16,510 bytes without Huffman coding.</summary>
     private static byte[] Raw(string text)
     {
         var rest = text.Length - 127;
-        return [.. rest < 0 ? [(byte)text.Length] : new byte[] { 127, (byte)(rest & 0x7f | 0x80), (byte)(rest >> 7) }, .. text.Select(letter => (byte)letter)];
+        return [.. rest < 0 ? [(byte)text.Length] : new byte[] { 127, (byte)(rest & 0x7f | 0x80), (byte)(rest >> 7) }, .. text.Select(character => (byte)character)];
     }
 
     private sealed class Counter : IFieldSink
     {
-        public bool Take(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => true;
+        public bool TryAddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => true;
     }
 }

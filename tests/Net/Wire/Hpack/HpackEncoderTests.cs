@@ -13,7 +13,7 @@ public sealed class HpackEncoderTests
     [InlineData("accept-encoding", "gzip, deflate", "90")]
     [InlineData("www-authenticate", "", "bd")]
     [InlineData(":status", "302", "08 82 64 02")]                       // known by name
-    [InlineData("etag", "\u0001\u0002", "0f 13 02 01 02")]              // its code would be longer
+    [InlineData("etag", "\u0001\u0002", "0f 13 02 01 02")]              // Huffman coding would be longer
     [InlineData("custom-key", "&", "00 88 25 a8 49 e9 5b a9 7d 7f 01 26")]
     [InlineData("authorization", "x", "1f 08 01 78")]                   // no proxy may index it
     [InlineData("proxy-authorization", "x", "1f 22 01 78")]
@@ -23,9 +23,9 @@ public sealed class HpackEncoderTests
         Assert.Equal(expected.Replace(" ", ""), Convert.ToHexStringLower(Write(name, value)));
 
     [Fact]
-    public void Any_field_is_read_back_and_needs_the_room_that_it_takes() => Prop.ForAll<byte[], byte[], ushort>((name, value, more) =>
+    public void Any_field_round_trips_and_a_short_buffer_is_rejected() => Prop.ForAll<byte[], byte[], ushort>((name, value, more) =>
     {
-        // Also texts that are longer than a number of one or two bytes can say.
+        // Include strings whose length does not fit in one or two bytes.
         value = [.. value, .. new byte[more % 3 == 0 ? more : 0]];
         var decoder = new HpackDecoder(4096);
         var block = Write(Encoding.Latin1.GetString(name), Encoding.Latin1.GetString(value));
@@ -41,7 +41,7 @@ public sealed class HpackEncoderTests
     public void Writing_allocates_nothing()
     {
         var target = new byte[200];
-        Allocations.AreNone(() => HpackEncoder.TryWrite("user-agent"u8, "Mozilla/5.0 (X11; Linux x86_64)"u8, target, out _));
+        Allocations.AssertNone(() => HpackEncoder.TryWrite("user-agent"u8, "Mozilla/5.0 (X11; Linux x86_64)"u8, target, out _));
     }
 
     private static byte[] Write(string name, string value)

@@ -9,7 +9,7 @@ public sealed class HpackExampleTests
     private const string Found = ":status: 302|cache-control: private|date: Mon, 21 Oct 2013 20:13:21 GMT|location: https://www.example.com";
     private const string Cookie = "set-cookie: foo=ASDJKHQKBZXOQWEOPIUAXQWEOIU; max-age=3600; version=1";
 
-    /// <summary>The table of C.5 and C.6 has 256 bytes, which their first block says here.</summary>
+    /// <summary>C.5 and C.6 use a 256-byte table. This size update is sent as their first block.</summary>
     private const string Table256 = "3f e1 01";
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class HpackExampleTests
         "4882 6402 5885 aec3 771a 4b61 96d0 7abe 9410 54d4 44a8 2005 9504 0b81 66e0 82a6 2d1b ff6e 919d 29ad 1718 63c7 8f0b 97c8 e9ae 82ae 43d3",
         "4883 640e ffc1 c0bf",
         "88c1 6196 d07a be94 1054 d444 a820 0595 040b 8166 e084 a62d 1bff c05a 839b d9ab 77ad 94e7 821d d7f2 e6c7 b335 dfdf cd5b 3960 d5af 2708 7f36 72c1 ab27 0fb5 291f 9587 3160 65c0 03ed 4ee5 b106 3d50 07")]
-    public void Answers_of_one_connection_are_decoded_while_old_fields_go(string section, params string[] blocks)
+    public void Responses_of_one_connection_are_decoded_with_eviction(string section, params string[] blocks)
     {
         var decoder = new HpackDecoder(4096);
         Assert.Empty(FieldList.Of(decoder, Bytes(Table256)));

@@ -38,7 +38,7 @@ public sealed class HpackPeerTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void What_python_writes_is_read_and_the_other_way_round(int seed)
+    public void Codec_interoperates_with_python_hpack_in_both_directions(int seed)
     {
         Skip.IfNot(File.Exists(Package), "needs Debian package python3-hpack");
         var decoder = new HpackDecoder(4096);

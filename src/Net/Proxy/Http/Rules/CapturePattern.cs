@@ -1,9 +1,9 @@
 namespace HaActors.Net.Proxy.Http.Rules;
 
 /// <summary>
-/// A regular expression that also finds its groups, in time linear in the text and without allocation: .NET's own gives groups only as new
-/// objects. Walks through the text once with all ways to match at a time, the preferred one first (R. Cox, "Regular Expression Matching: the
-/// Virtual Machine Approach", Pike's implementation). It keeps state, so every loop has its own.
+/// A regular expression that captures groups in linear time without allocation; .NET's engine allocates objects for groups. It scans the
+/// text once and advances all candidate threads together, in priority order (Pike VM; R. Cox, "Regular Expression Matching: the Virtual
+/// Machine Approach"). It has state, so each loop needs its own instance.
 /// </summary>
 public sealed class CapturePattern
 {
@@ -11,11 +11,11 @@ public sealed class CapturePattern
     private readonly int _slots;
     private readonly int[] _seen;
     private readonly int[] _found;
-    private Ways _now;
-    private Ways _next;
+    private ThreadList _current;
+    private ThreadList _next;
 
-    /// <exception cref="ArgumentException">It is no expression.</exception>
-    /// <exception cref="NotSupportedException">It has more than groups, classes, alternatives, repetitions, ^ and $.</exception>
+    /// <exception cref="ArgumentException">The pattern is invalid.</exception>
+    /// <exception cref="NotSupportedException">The pattern uses more than groups, classes, alternatives, repetitions, ^ and $.</exception>
     public CapturePattern(string pattern)
     {
         Patterns.Compile(pattern, ignoreCase: false);
@@ -23,29 +23,29 @@ public sealed class CapturePattern
         _slots = 2 * (groups + 1);
         _seen = new int[_steps.Length];
         _found = new int[_slots];
-        _now = new Ways(new int[_steps.Length], new int[_steps.Length * _slots]);
-        _next = new Ways(new int[_steps.Length], new int[_steps.Length * _slots]);
+        _current = new ThreadList(new int[_steps.Length], new int[_steps.Length * _slots]);
+        _next = new ThreadList(new int[_steps.Length], new int[_steps.Length * _slots]);
     }
 
     /// <summary>Looks for the first match.</summary>
     public bool Match(ReadOnlySpan<byte> text)
     {
         Array.Fill(_seen, -1);
-        _now.Count = 0;
+        _current.Count = 0;
         var isFound = false;
         Span<int> none = stackalloc int[_slots];
         none.Fill(-1);
-        for (var at = 0; at <= text.Length && (_now.Count > 0 || !isFound); at++)
+        for (var at = 0; at <= text.Length && (_current.Count > 0 || !isFound); at++)
         {
-            // A match that begins here is worth less than any that began before.
+            // A match that starts here has lower priority than any that started earlier.
             if (!isFound)
-                Follow(ref _now, 0, at, text.Length, none);
+                AddThread(ref _current, 0, at, text.Length, none);
 
             _next.Count = 0;
-            for (var i = 0; i < _now.Count; i++)
+            for (var i = 0; i < _current.Count; i++)
             {
-                var step = _now.Steps[i];
-                var groups = _now.Groups.AsSpan(step * _slots, _slots);
+                var step = _current.Steps[i];
+                var groups = _current.Groups.AsSpan(step * _slots, _slots);
                 if (_steps[step].Kind == PatternStepKind.Match)
                 {
                     groups.CopyTo(_found);
@@ -54,24 +54,28 @@ public sealed class CapturePattern
                 }
 
                 if (at < text.Length && _steps[step].Bytes![text[at]])
-                    Follow(ref _next, step + 1, at + 1, text.Length, groups);
+                    AddThread(ref _next, step + 1, at + 1, text.Length, groups);
             }
 
-            (_now, _next) = (_next, _now);
+            (_current, _next) = (_next, _current);
         }
 
         return isFound;
     }
 
     /// <summary>Where the last match begins and ends.</summary>
-    public (int Start, int End) Found => (_found[0], _found[1]);
+    public (int Start, int End) MatchRange => (_found[0], _found[1]);
 
-    /// <summary>What a group of the last match holds; empty for one that took no part or is not there. Group 0 is the whole match.</summary>
+    /// <summary>
+    /// Returns a group of the last match; empty if the group did not participate or does not exist. Group 0 is the whole match.
+    /// </summary>
     public ReadOnlySpan<byte> Group(ReadOnlySpan<byte> text, int number) =>
         2 * number < _slots && _found[2 * number] >= 0 && _found[(2 * number) + 1] >= 0 ? text[_found[2 * number].._found[(2 * number) + 1]] : [];
 
-    /// <summary>Adds the steps that a byte is needed for next; ways that meet at a step differ in their groups only, and the first is preferred.</summary>
-    private void Follow(ref Ways ways, int step, int at, int length, Span<int> groups)
+    /// <summary>
+    /// Adds the reachable steps that consume a byte. Threads that meet at a step differ only in their groups, and the first one wins.
+    /// </summary>
+    private void AddThread(ref ThreadList threads, int step, int at, int length, Span<int> groups)
     {
         if (_seen[step] == at)
             return;
@@ -80,28 +84,28 @@ public sealed class CapturePattern
         switch (kind)
         {
             case PatternStepKind.Fork:
-                Follow(ref ways, step + first, at, length, groups);
-                Follow(ref ways, step + second, at, length, groups);
+                AddThread(ref threads, step + first, at, length, groups);
+                AddThread(ref threads, step + second, at, length, groups);
                 break;
             case PatternStepKind.Note:
                 var before = groups[first];
                 groups[first] = at;
-                Follow(ref ways, step + 1, at, length, groups);
+                AddThread(ref threads, step + 1, at, length, groups);
                 groups[first] = before;
                 break;
             case PatternStepKind.Begin or PatternStepKind.End:
                 if (at == (kind == PatternStepKind.Begin ? 0 : length))
-                    Follow(ref ways, step + 1, at, length, groups);
+                    AddThread(ref threads, step + 1, at, length, groups);
                 break;
             default:
-                ways.Steps[ways.Count++] = step;
-                groups.CopyTo(ways.Groups.AsSpan(step * _slots));
+                threads.Steps[threads.Count++] = step;
+                groups.CopyTo(threads.Groups.AsSpan(step * _slots));
                 break;
         }
     }
 
-    /// <summary>Steps in the order of preference, and the groups of each, which lie at its own index.</summary>
-    private struct Ways(int[] steps, int[] groups)
+    /// <summary>The active steps in priority order, with the groups of each stored at its step index.</summary>
+    private struct ThreadList(int[] steps, int[] groups)
     {
         public readonly int[] Steps = steps;
         public readonly int[] Groups = groups;

@@ -4,10 +4,12 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy.Http.Rules;
 
-/// <summary>A condition as one loop evaluates it, without allocation. Regular expressions keep state, so every loop has its own.</summary>
+/// <summary>
+/// A condition compiled for one loop and evaluated without allocation. Regular expressions have state, so each loop needs its own instance.
+/// </summary>
 internal abstract class CompiledCondition
 {
-    /// <param name="loop">Whose thread evaluates it.</param>
+    /// <param name="loop">The loop that evaluates the condition.</param>
     public static CompiledCondition Of(HttpCondition condition, EventLoop loop) => condition switch
     {
         HttpCondition.All all => new AllOf([.. all.Parts.Select(part => Of(part, loop))]),
@@ -16,8 +18,8 @@ internal abstract class CompiledCondition
         HttpCondition.Text text => new TextCondition(text, loop.Memory.BufferSize),
         HttpCondition.Source source => new SourceTest(source.Networks),
         HttpCondition.ServersBelow below => new ServersTest(loop.Backend(below.Backend), below.Count),
-        HttpCondition.Rate rate => new RateTest(loop.Rates.Of(rate.Table, rate.Period), rate.Above),
-        HttpCondition.Connections open => new ConnectionsTest(loop.Rates.OpenOf(open.Table), open.Above),
+        HttpCondition.Rate rate => new RateTest(loop.Rates.GetRates(rate.Table, rate.Period), rate.Above),
+        HttpCondition.Connections open => new ConnectionsTest(loop.Rates.GetConnectionCounts(open.Table), open.Above),
         HttpCondition.Stopping => new StoppingTest(loop),
         HttpCondition.Tls => new TlsTest(),
         HttpCondition.Port port => new PortTest(port.First, port.Last),
@@ -25,15 +27,15 @@ internal abstract class CompiledCondition
         _ => throw new ArgumentOutOfRangeException(nameof(condition), condition, null),
     };
 
-    public abstract bool Holds(in MessageView message);
+    public abstract bool Evaluate(in MessageView message);
 
     private sealed class AllOf(CompiledCondition[] parts) : CompiledCondition
     {
-        public override bool Holds(in MessageView message)
+        public override bool Evaluate(in MessageView message)
         {
             foreach (var part in parts)
             {
-                if (!part.Holds(message))
+                if (!part.Evaluate(message))
                     return false;
             }
 
@@ -43,11 +45,11 @@ internal abstract class CompiledCondition
 
     private sealed class AnyOf(CompiledCondition[] parts) : CompiledCondition
     {
-        public override bool Holds(in MessageView message)
+        public override bool Evaluate(in MessageView message)
         {
             foreach (var part in parts)
             {
-                if (part.Holds(message))
+                if (part.Evaluate(message))
                     return true;
             }
 
@@ -57,60 +59,60 @@ internal abstract class CompiledCondition
 
     private sealed class Negation(CompiledCondition part) : CompiledCondition
     {
-        public override bool Holds(in MessageView message) => !part.Holds(message);
+        public override bool Evaluate(in MessageView message) => !part.Evaluate(message);
     }
 
     private sealed class StatusTest(int first, int last) : CompiledCondition
     {
-        public override bool Holds(in MessageView message) => message.Status >= first && message.Status <= last;
+        public override bool Evaluate(in MessageView message) => message.Status >= first && message.Status <= last;
     }
 
     private sealed class TlsTest : CompiledCondition
     {
-        public override bool Holds(in MessageView message) => message.IsTls;
+        public override bool Evaluate(in MessageView message) => message.IsTls;
     }
 
     private sealed class PortTest(int first, int last) : CompiledCondition
     {
-        public override bool Holds(in MessageView message) => message.Destination.Port is var port && port >= first && port <= last;
+        public override bool Evaluate(in MessageView message) => message.Destination.Port is var port && port >= first && port <= last;
     }
 
     private sealed class RateTest(RateTable rates, int above) : CompiledCondition
     {
-        public override bool Holds(in MessageView message)
+        public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return rates.Of(source.AddressBytes, message.Now) > above;
+            return rates.GetRate(source.AddressBytes, message.Now) > above;
         }
     }
 
     private sealed class ConnectionsTest(OpenConnections open, int above) : CompiledCondition
     {
-        public override bool Holds(in MessageView message)
+        public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return open.Of(source.AddressBytes) > above;
+            return open.GetCount(source.AddressBytes) > above;
         }
     }
 
     private sealed class ServersTest(LoopBackend backend, int below) : CompiledCondition
     {
-        public override bool Holds(in MessageView message) => backend.ServerCount < below;
+        public override bool Evaluate(in MessageView message) => backend.ServerCount < below;
     }
 
     private sealed class StoppingTest(EventLoop loop) : CompiledCondition
     {
-        public override bool Holds(in MessageView message) => loop.IsNodeStopping;
+        public override bool Evaluate(in MessageView message) => loop.IsNodeStopping;
     }
 
     private sealed class SourceTest(ImmutableArray<IPNetwork> networks) : CompiledCondition
     {
         private readonly AddressRanges _ranges = new(networks);
 
-        public override bool Holds(in MessageView message)
+        public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return _ranges.Contain(source.AddressBytes);
+            return _ranges.Contains(source.AddressBytes);
         }
     }
 }

@@ -3,7 +3,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy.Http.Rules;
 
-/// <summary>One rule as a loop uses it.</summary>
+/// <summary>A rule compiled for one loop.</summary>
 internal sealed class CompiledRule
 {
     public CompiledRule(HttpRule rule, EventLoop loop)
@@ -33,9 +33,9 @@ internal sealed class CompiledRule
             HttpAction.ReplaceHeader header => new CapturePattern(header.Regex),
             _ => null,
         };
-        Rates = rule.Action is HttpAction.Track track ? loop.Rates.Of(track.Table, track.Period) : null;
-        Open = rule.Action is HttpAction.Track connections ? loop.Rates.OpenOf(connections.Table) : null;
-        Reply = rule.Action is HttpAction.Return reply ? Replies.Whole(reply) : [];
+        Rates = rule.Action is HttpAction.Track track ? loop.Rates.GetRates(track.Table, track.Period) : null;
+        ConnectionCounts = rule.Action is HttpAction.Track connections ? loop.Rates.GetConnectionCounts(connections.Table) : null;
+        Response = rule.Action is HttpAction.Return reply ? LocalResponses.Serialize(reply) : [];
     }
 
     public CompiledCondition? When { get; }
@@ -52,15 +52,15 @@ internal sealed class CompiledRule
 
     public LoopBackend? Backend { get; }
 
-    /// <summary>Of rules that replace: what the path or value must match.</summary>
+    /// <summary>For replace rules: the pattern that the path or value must match.</summary>
     public CapturePattern? Pattern { get; }
 
-    /// <summary>Of <see cref="HttpAction.Track"/>: where it counts.</summary>
+    /// <summary>For <see cref="HttpAction.Track"/>: the table of rates.</summary>
     public RateTable? Rates { get; }
 
-    /// <summary>The same for connections while they are open.</summary>
-    public OpenConnections? Open { get; }
+    /// <summary>For tracking rules: the table of open connections.</summary>
+    public OpenConnections? ConnectionCounts { get; }
 
-    /// <summary>Of <see cref="HttpAction.Return"/>: the whole answer.</summary>
-    public byte[] Reply { get; }
+    /// <summary>For <see cref="HttpAction.Return"/>: the complete response.</summary>
+    public byte[] Response { get; }
 }

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace HaActors.Net.Proxy.Http.Rules;
 
-/// <summary>Lines <c>NAME: VALUE</c> one behind the other, as they stand in a head, that are added and taken away without allocation.</summary>
-internal sealed class FieldLines(int room)
+/// <summary>A buffer of <c>NAME: VALUE</c> lines in header format, modified without allocation.</summary>
+internal sealed class FieldLines(int capacity)
 {
-    private readonly byte[] _bytes = new byte[room];
+    private readonly byte[] _bytes = new byte[capacity];
 
     public int Length { get; private set; }
 
@@ -13,19 +13,19 @@ internal sealed class FieldLines(int room)
 
     public void Clear() => Length = 0;
 
-    /// <summary>Takes away what stands behind a place.</summary>
-    public void Cut(int before) => Length = before;
+    /// <summary>Removes everything after an offset.</summary>
+    public void Truncate(int before) => Length = before;
 
-    /// <summary>Takes lines over; false: there is no room for them.</summary>
-    public bool Take(ReadOnlySpan<byte> lines)
+    /// <summary>Replaces the content with the given lines. Returns false if they do not fit.</summary>
+    public bool TryCopyFrom(ReadOnlySpan<byte> lines)
     {
         Length = lines.TryCopyTo(_bytes) ? lines.Length : 0;
         return Length == lines.Length;
     }
 
-    /// <summary>Adds a line behind the others; false: there is no room for it.</summary>
-    /// <param name="matched">What the rule's pattern has just matched.</param>
-    public bool Add(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default, UriForm form = default)
+    /// <summary>Appends a line. Returns false if it does not fit.</summary>
+    /// <param name="matched">The text that the rule's pattern has just matched.</param>
+    public bool TryAdd(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default, UriForm form = default)
     {
         var writer = new HeadWriter(_bytes.AsSpan(Length));
         writer.Add(rule.Name);
@@ -38,9 +38,11 @@ internal sealed class FieldLines(int room)
         return true;
     }
 
-    /// <summary>Puts a new line behind the others for each that a rule's pattern matches; false: there is no room for it.</summary>
-    /// <param name="before">Lines that begin behind this place stay.</param>
-    public bool Replace(CompiledRule rule, scoped in MessageView message, int before)
+    /// <summary>
+    /// Removes each line that the rule's pattern matches and appends its replacement. Returns false if that does not fit.
+    /// </summary>
+    /// <param name="before">Lines from this offset on are kept.</param>
+    public bool TryReplace(CompiledRule rule, scoped in MessageView message, int before)
     {
         for (var at = 0; at < before;)
         {
@@ -52,7 +54,7 @@ internal sealed class FieldLines(int room)
                 continue;
             }
 
-            if (!Add(rule, message, HeadSyntax.Trim(line[(rule.Name.Length + 1)..])))
+            if (!TryAdd(rule, message, HeadSyntax.Trim(line[(rule.Name.Length + 1)..])))
                 return false;
             RemoveAt(at, length);
             before -= length;
@@ -61,8 +63,8 @@ internal sealed class FieldLines(int room)
         return true;
     }
 
-    /// <summary>Takes away the lines of a name.</summary>
-    /// <param name="before">Those that begin behind this place stay.</param>
+    /// <summary>Removes the lines with a name.</summary>
+    /// <param name="before">Lines from this offset on are kept.</param>
     public void Remove(ReadOnlySpan<byte> name, int before)
     {
         for (var at = 0; at < before;)
@@ -80,9 +82,9 @@ internal sealed class FieldLines(int room)
         }
     }
 
-    /// <summary>The next value of a name.</summary>
-    /// <param name="at">Where to look on; 0 at first.</param>
-    public bool Next(scoped ReadOnlySpan<byte> name, scoped ref int at, out ReadOnlySpan<byte> value)
+    /// <summary>Gets the next value with a name.</summary>
+    /// <param name="at">The search position; start with 0.</param>
+    public bool TryGetNext(scoped ReadOnlySpan<byte> name, scoped ref int at, out ReadOnlySpan<byte> value)
     {
         while (at < Length)
         {

@@ -1,23 +1,27 @@
 namespace HaActors.Net.Proxy.Http.Rules;
 
 /// <summary>
-/// Takes the value of a header apart at its commas, as HAProxy's <c>hdr</c> does whatever the header means by them. Commas in quotes are part of an item.
+/// Splits a header value at commas, as HAProxy's <c>hdr</c> does regardless of the header's syntax. Commas inside quotes belong to the
+/// item.
 /// </summary>
 internal static class HeaderItems
 {
-    private static readonly HashSet<string> Single =
+    private static readonly HashSet<string> SingleValued =
         ["user-agent", "referer", "cookie", "authorization", "date", "if-modified-since", "if-unmodified-since", "if-range", "last-modified", "expires", "set-cookie", "server", "location"];
 
-    /// <summary>Whether a header is one value, commas or not. HAProxy's <c>hdr</c> yields what stands behind the last comma, of which nobody can make anything.</summary>
-    /// <param name="header">In lower case.</param>
-    public static bool IsSingle(string header) => Single.Contains(header);
+    /// <summary>
+    /// True if a header is a single value even when it contains commas. HAProxy's <c>hdr</c> returns the part after the last comma, which
+    /// is meaningless for such headers.
+    /// </summary>
+    /// <param name="header">The lowercase name.</param>
+    public static bool IsSingleValued(string header) => SingleValued.Contains(header);
 
-    /// <summary>The item that begins at a place, without blanks around it.</summary>
-    /// <param name="at">0 at first; beyond the length of the value once there is no more.</param>
+    /// <summary>Returns the trimmed item at a position.</summary>
+    /// <param name="at">Start with 0. Exceeds the value's length after the last item.</param>
     public static ReadOnlySpan<byte> Next(ReadOnlySpan<byte> value, scoped ref int at)
     {
         var start = at;
-        at = End(value, start);
+        at = FindItemEnd(value, start);
         return value[start..at++].Trim(" \t"u8);
     }
 
@@ -30,7 +34,7 @@ internal static class HeaderItems
         return item;
     }
 
-    private static int End(ReadOnlySpan<byte> value, int at)
+    private static int FindItemEnd(ReadOnlySpan<byte> value, int at)
     {
         for (var isQuoted = false; at < value.Length; at++)
         {

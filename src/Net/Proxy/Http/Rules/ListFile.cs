@@ -3,15 +3,15 @@ using System.Text;
 
 namespace HaActors.Net.Proxy.Http.Rules;
 
-/// <summary>Files of values for conditions, and of maps: a line each, without empty lines and comments.</summary>
+/// <summary>Reads value lists for conditions, and map files. Each line is one entry; empty lines and comments are skipped.</summary>
 public static class ListFile
 {
-    /// <exception cref="FormatException">It cannot be read.</exception>
+    /// <exception cref="FormatException">The file cannot be read.</exception>
     public static ImmutableArray<string> Read(string file)
     {
         try
         {
-            // Heads of HTTP are bytes, and so is what they are compared with.
+            // Latin-1 preserves the bytes, which are compared with the raw bytes of HTTP heads.
             return [.. File.ReadLines(file, Encoding.Latin1).Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#')];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

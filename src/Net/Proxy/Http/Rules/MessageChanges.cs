@@ -1,10 +1,10 @@
 namespace HaActors.Net.Proxy.Http.Rules;
 
 /// <summary>
-/// What rules have made of one message so far: those after them see it, and the other side gets it. A loop works on one message at a time and has one.
-/// Changing it allocates nothing.
+/// The changes that rules have made to one message. Later rules see them, and they are applied when the message is forwarded. Each loop has
+/// one instance, because it processes one message at a time. Changes allocate nothing.
 /// </summary>
-/// <param name="size">Of the longest head.</param>
+/// <param name="size">The maximum head length.</param>
 internal sealed class MessageChanges(int size)
 {
     private byte[] _target = new byte[size];
@@ -12,10 +12,10 @@ internal sealed class MessageChanges(int size)
     private int _pathLength;
     private int _targetLength;
 
-    /// <summary>Header lines behind those of the message.</summary>
+    /// <summary>Header lines appended after the message's own.</summary>
     public FieldLines Headers { get; } = new(LoopMemory.BufferMargin);
 
-    /// <summary>What rules have noted for others; it lasts from the request to its answer.</summary>
+    /// <summary>The variables set by rules. They last from the request to its response.</summary>
     public FieldLines Variables { get; } = new(LoopMemory.BufferMargin / 2);
 
     /// <summary>The same variables, computed from the normalized path and host. Conditions and maps of request rules read them.</summary>
@@ -24,47 +24,47 @@ internal sealed class MessageChanges(int size)
     /// <summary>The normalized form of the new path, once a rule has read it.</summary>
     public NormalizedTarget Normalized { get; } = new(size);
 
-    /// <summary>The path is a new one; the query belongs to it.</summary>
+    /// <summary>True if a rule has replaced the path. The new target includes the query.</summary>
     public bool HasTarget => _targetLength > 0;
 
     public ReadOnlySpan<byte> Path => _target.AsSpan(0, _pathLength);
 
-    /// <summary>With its question mark; empty if there is none.</summary>
+    /// <summary>The query, including its question mark; empty if there is none.</summary>
     public ReadOnlySpan<byte> Query => _target.AsSpan(_pathLength.._targetLength);
 
     /// <summary>Path and query.</summary>
     public ReadOnlySpan<byte> Target => _target.AsSpan(0, _targetLength);
 
-    /// <summary>The headers have a Host.</summary>
+    /// <summary>True if the added headers include Host.</summary>
     public bool SetsHost { get; private set; }
 
-    /// <summary>The headers have an X-Forwarded-Proto.</summary>
+    /// <summary>True if the added headers include X-Forwarded-Proto.</summary>
     public bool SetsProtocol { get; private set; }
 
-    /// <summary>The headers have a Date.</summary>
+    /// <summary>True if the added headers include Date.</summary>
     public bool SetsDate { get; private set; }
 
-    /// <summary>What the rules wrote was too long, or no path.</summary>
+    /// <summary>True if a rule's output was too long or was not a valid path.</summary>
     public bool Failed { get; private set; }
 
-    /// <summary>Forgets the message before.</summary>
-    /// <param name="variables">Of the request, if this is its answer.</param>
+    /// <summary>Resets the changes for a new message.</summary>
+    /// <param name="variables">For a response, the variables of its request.</param>
     public void Begin(ReadOnlySpan<byte> variables)
     {
         (_pathLength, _targetLength, SetsHost, SetsProtocol, SetsDate, Failed) = (0, 0, false, false, false, false);
         Headers.Clear();
-        Variables.Take(variables);
+        Variables.TryCopyFrom(variables);
         NormalizedVariables.Clear();
     }
 
-    /// <summary>Puts a header behind the others.</summary>
+    /// <summary>Appends a header.</summary>
     public void Add(CompiledRule rule, scoped in MessageView message)
     {
-        Note(rule.Field, isThere: true);
-        Failed |= !Headers.Add(rule, message);
+        TrackHeader(rule.Field, isPresent: true);
+        Failed |= !Headers.TryAdd(rule, message);
     }
 
-    /// <summary>Puts a header in place of all of its name. Its text may still quote them.</summary>
+    /// <summary>Replaces all headers with the rule's name. The new value may refer to the old ones.</summary>
     public void Set(CompiledRule rule, scoped in MessageView message)
     {
         var before = Headers.Length;
@@ -72,17 +72,17 @@ internal sealed class MessageChanges(int size)
         Remove(rule.LowerName, message, before);
     }
 
-    /// <summary>Puts a new value in place of each that the rule's pattern matches.</summary>
+    /// <summary>Replaces each header value that the rule's pattern matches.</summary>
     public void Replace(CompiledRule rule, scoped in MessageView message)
     {
         var before = Headers.Length;
         var isHost = rule.Field == FieldName.Host;
-        // With an absolute target the host is there, whatever the field says.
+        // An absolute target overrides the Host header.
         if (isHost && !SetsHost && message.Request is { IsAbsolute: true } request)
         {
             var host = request.Authority(message.Bytes);
             if (rule.Pattern!.Match(host))
-                SetsHost = !(Failed |= !Headers.Add(rule, message, host));
+                SetsHost = !(Failed |= !Headers.TryAdd(rule, message, host));
             return;
         }
 
@@ -90,22 +90,21 @@ internal sealed class MessageChanges(int size)
         {
             if (field.Removed || !MessageHead.IsNamed(message.Bytes, field, rule.LowerName) || !rule.Pattern!.Match(message.Head.Value(message.Bytes, field)))
                 continue;
-            Failed |= !Headers.Add(rule, message, message.Head.Value(message.Bytes, field));
+            Failed |= !Headers.TryAdd(rule, message, message.Head.Value(message.Bytes, field));
             field.Dropped = field.Removed = true;
-            Note(rule.Field, isThere: true);
+            TrackHeader(rule.Field, isPresent: true);
         }
 
-        Failed |= !Headers.Replace(rule, message, before);
+        Failed |= !Headers.TryReplace(rule, message, before);
     }
 
-    /// <summary>Takes every header of a name away.</summary>
+    /// <summary>Removes all headers with the rule's name.</summary>
     public void Delete(CompiledRule rule, scoped in MessageView message)
     {
         Remove(rule.LowerName, message, Headers.Length);
-        Note(rule.Field, isThere: false);
+        TrackHeader(rule.Field, isPresent: false);
     }
 
-    /// <summary>Notes a variable.</summary>
     public void SetVariable(CompiledRule rule, scoped in MessageView message)
     {
         if (message.Request is { NormalizesPath: true } or { NormalizesHost: true })
@@ -120,7 +119,7 @@ internal sealed class MessageChanges(int size)
         var writer = new HeadWriter(_next);
         rule.Text.Write(ref writer, message, rule.Pattern, matched);
         var path = writer.Length;
-        // Parts of a header may stand in it, which a request line must not be split by.
+        // The path may contain header values, which must not be able to split the request line.
         var written = writer.Written;
         Failed |= written.IsEmpty || written[0] != '/' || written.ContainsAnyExcept(HeadSyntax.Target) || written.Contains((byte)'?');
         writer.Add(HasTarget ? Query : message.Request!.Query(message.Bytes));
@@ -133,10 +132,10 @@ internal sealed class MessageChanges(int size)
     private void SetVariable(FieldLines variables, CompiledRule rule, scoped in MessageView message, UriForm form)
     {
         var before = variables.Length;
-        Failed |= !variables.Add(rule, message, form: form);
+        Failed |= !variables.TryAdd(rule, message, form: form);
         // As in HAProxy, an empty result, such as a missing header, leaves the previous value in place.
         if (variables.Length == before + rule.Name.Length + ": \r\n".Length)
-            variables.Cut(before);
+            variables.Truncate(before);
         else
             variables.Remove(rule.LowerName, before);
     }
@@ -152,13 +151,13 @@ internal sealed class MessageChanges(int size)
         Headers.Remove(name, before);
     }
 
-    private void Note(FieldName written, bool isThere)
+    private void TrackHeader(FieldName written, bool isPresent)
     {
         if (written == FieldName.Host)
-            SetsHost = isThere;
+            SetsHost = isPresent;
         else if (written == FieldName.XForwardedProto)
-            SetsProtocol = isThere;
+            SetsProtocol = isPresent;
         else if (written == FieldName.Date)
-            SetsDate = isThere;
+            SetsDate = isPresent;
     }
 }

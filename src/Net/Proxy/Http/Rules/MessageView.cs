@@ -2,10 +2,12 @@ using HaActors.Net.Native;
 
 namespace HaActors.Net.Proxy.Http.Rules;
 
-/// <summary>What rules look at: one message, and who sent it. Of a connection there is only who, and the TLS server name in place of the message.</summary>
-/// <param name="request">Null when the message is an answer.</param>
-/// <param name="status">Of an answer; else 0.</param>
-/// <param name="changes">What rules have made of it so far; null: it is looked at as it came.</param>
+/// <summary>
+/// The input of rules: one message and its client. For connection rules, the TLS server name takes the place of the message.
+/// </summary>
+/// <param name="request">Null for a response.</param>
+/// <param name="status">The status of a response; otherwise 0.</param>
+/// <param name="changes">The changes that rules have made so far; null to view the message as received.</param>
 internal readonly ref struct MessageView(ReadOnlySpan<byte> bytes, MessageHead head, RequestHead? request, int status, Session session, MessageChanges? changes)
 {
     public ReadOnlySpan<byte> Bytes { get; } = bytes;
@@ -16,16 +18,16 @@ internal readonly ref struct MessageView(ReadOnlySpan<byte> bytes, MessageHead h
 
     public int Status { get; } = status;
 
-    /// <summary>Who asks.</summary>
-    public SocketName Source => session.Introduction.Source;
+    /// <summary>The client's address.</summary>
+    public SocketName Source => session.Endpoints.Source;
 
-    /// <summary>Where the client connected to.</summary>
-    public SocketName Destination => session.Introduction.Destination(session.Client.Fd);
+    /// <summary>The address that the client connected to.</summary>
+    public SocketName Destination => session.Endpoints.Destination(session.Client.Fd);
 
-    /// <summary>By the loop's clock.</summary>
+    /// <summary>The loop time.</summary>
     public long Now => session.Client.Loop.Now;
 
-    /// <summary>The client speaks TLS with us.</summary>
+    /// <summary>True if the proxy terminates TLS for the client.</summary>
     public bool IsTls => session.Client.IsSecure;
 
     /// <summary>The request's path as the client or a rule wrote it.</summary>
@@ -48,59 +50,59 @@ internal readonly ref struct MessageView(ReadOnlySpan<byte> bytes, MessageHead h
         }
     }
 
-    /// <summary>Of a request, with its question mark; empty if there is none.</summary>
+    /// <summary>The request's query, including its question mark; empty if there is none.</summary>
     public ReadOnlySpan<byte> Query => changes is { HasTarget: true } ? changes.Query : Request!.Query(Bytes);
 
-    /// <summary>Of a request: the path with its query.</summary>
+    /// <summary>The request's path and query.</summary>
     public ReadOnlySpan<byte> RawUrl => changes is { HasTarget: true } ? changes.Target : Request!.Url(Bytes);
 
-    /// <summary>What rules have noted under a name; false: nothing.</summary>
-    public bool TryVariable(scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
+    /// <summary>Gets a variable that a rule has set.</summary>
+    public bool TryGetVariable(scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
     {
         value = default;
         var at = 0;
-        return changes is not null && changes.Variables.Next(name, ref at, out value);
+        return changes is not null && changes.Variables.TryGetNext(name, ref at, out value);
     }
 
     /// <summary>A variable as it would be if its rule had read the normalized path and host.</summary>
-    public bool TryNormalizedVariable(scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
+    public bool TryGetNormalizedVariable(scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
     {
         value = default;
         var at = 0;
-        return changes is not null && changes.NormalizedVariables.Next(name, ref at, out value);
+        return changes is not null && changes.NormalizedVariables.TryGetNext(name, ref at, out value);
     }
 
     /// <summary>
-    /// The next value of a header. With an absolute target that of Host is in the target, as the server will hear: a client could show one host to us
-    /// and another to the server.
+    /// Gets the next value of a header. For an absolute target, Host comes from the target, as it does for the server. Otherwise a client
+    /// could present one host to the proxy and another to the server.
     /// </summary>
-    /// <param name="name">In lower case.</param>
-    /// <param name="place">Where to look on; 0 at first.</param>
-    public bool Next(scoped ReadOnlySpan<byte> name, scoped ref int place, out ReadOnlySpan<byte> value)
+    /// <param name="name">The lowercase name.</param>
+    /// <param name="position">The search position; start with 0.</param>
+    public bool TryGetNextHeader(scoped ReadOnlySpan<byte> name, scoped ref int position, out ReadOnlySpan<byte> value)
     {
         var fields = Head.Fields;
         if (Request is { IsAbsolute: true } && changes is not { SetsHost: true } && name.SequenceEqual("host"u8))
         {
             value = Request.Authority(Bytes);
-            return place++ == 0;
+            return position++ == 0;
         }
 
-        for (; place < fields.Length; place++)
+        for (; position < fields.Length; position++)
         {
-            ref readonly var field = ref fields[place];
+            ref readonly var field = ref fields[position];
             if ((changes is not null && field.Removed) || !MessageHead.IsNamed(Bytes, field, name))
                 continue;
             value = Head.Value(Bytes, field);
-            place++;
+            position++;
             return true;
         }
 
         value = default;
         if (changes is null)
             return false;
-        var at = place - fields.Length;
-        var found = changes.Headers.Next(name, ref at, out value);
-        place = at + fields.Length;
+        var at = position - fields.Length;
+        var found = changes.Headers.TryGetNext(name, ref at, out value);
+        position = at + fields.Length;
         return found;
     }
 }

@@ -1,73 +1,74 @@
 namespace HaActors.Net.Proxy.Http.Rules;
 
 /// <summary>
-/// How many connections each client has open, on all loops together (HAProxy <c>stick-table … store conn_cur</c>). Counting takes no lock and allocates
-/// nothing. A client for whom there is no place is not counted.
+/// Counts each client's open connections across all loops (HAProxy <c>stick-table … store conn_cur</c>). Lock-free and allocation-free. A
+/// client is not counted if its bucket is full.
 /// </summary>
-/// <param name="clients">That are counted at a time; 8 bytes each.</param>
-internal sealed class OpenConnections(int clients = RateTable.Clients)
+/// <param name="clients">The capacity; each client takes 8 bytes.</param>
+internal sealed class OpenConnections(int clients = RateTable.DefaultCapacity)
 {
     private const int Ways = 8;
 
-    private readonly ulong _seed = (ulong)Random.Shared.NextInt64();     // or strangers could choose addresses that share a place
-    private readonly long[] _cells = new long[(clients + Ways - 1) / Ways * Ways];    // the upper half says who, the lower how many; whoever has none leaves the place
+    private readonly ulong _seed = (ulong)Random.Shared.NextInt64();     // random, so attackers cannot choose colliding addresses
+    // the upper half is the client's tag, the lower its count; a count of 0 frees the slot
+    private readonly long[] _cells = new long[(clients + Ways - 1) / Ways * Ways];
 
     public int Slots => _cells.Length;
 
-    /// <summary>Counts one more; false: there is no place.</summary>
-    public bool Enter(ReadOnlySpan<byte> address) => Enter(StableHash.Of(address, _seed));
+    /// <summary>Counts a connection. Returns false if there is no free slot.</summary>
+    public bool TryIncrement(ReadOnlySpan<byte> address) => TryIncrement(StableHash.Of(address, _seed));
 
-    /// <summary>Counts one less, after <see cref="Enter(ReadOnlySpan{byte})"/> has counted it.</summary>
-    public void Leave(ReadOnlySpan<byte> address) => Leave(StableHash.Of(address, _seed));
+    /// <summary>Removes a connection that <see cref="TryIncrement(ReadOnlySpan{byte})"/> has counted.</summary>
+    public void Decrement(ReadOnlySpan<byte> address) => Decrement(StableHash.Of(address, _seed));
 
-    public long Of(ReadOnlySpan<byte> address) => Of(StableHash.Of(address, _seed));
+    public long GetCount(ReadOnlySpan<byte> address) => GetCount(StableHash.Of(address, _seed));
 
-    /// <param name="key">Who it is, as a hash that strangers cannot foresee.</param>
-    public bool Enter(ulong key)
+    /// <param name="key">A hash of the client that attackers cannot predict.</param>
+    public bool TryIncrement(ulong key)
     {
-        var (first, mark) = PlaceOf(key);
+        var (first, tag) = BucketOf(key);
         while (true)
         {
-            var at = Find(first, mark);
+            var at = Find(first, tag);
             if (at < 0)
                 at = FindFree(first);
             if (at < 0)
                 return false;
             var known = Volatile.Read(ref _cells[at]);
             var isFree = (uint)known == 0;
-            if ((isFree || known >> 32 == mark) && Interlocked.CompareExchange(ref _cells[at], (isFree ? mark << 32 : known) + 1, known) == known)
+            if ((isFree || known >> 32 == tag) && Interlocked.CompareExchange(ref _cells[at], (isFree ? tag << 32 : known) + 1, known) == known)
                 return true;
         }
     }
 
-    public void Leave(ulong key)
+    public void Decrement(ulong key)
     {
-        var (first, mark) = PlaceOf(key);
-        if (Find(first, mark) is >= 0 and var at)
+        var (first, tag) = BucketOf(key);
+        if (Find(first, tag) is >= 0 and var at)
             Interlocked.Decrement(ref _cells[at]);
     }
 
-    public long Of(ulong key)
+    public long GetCount(ulong key)
     {
-        var (first, mark) = PlaceOf(key);
-        return Find(first, mark) is >= 0 and var at ? (uint)Volatile.Read(ref _cells[at]) : 0;
+        var (first, tag) = BucketOf(key);
+        return Find(first, tag) is >= 0 and var at ? (uint)Volatile.Read(ref _cells[at]) : 0;
     }
 
     /// <summary>The slot of a client with open connections; -1 if it has none.</summary>
     public int SlotOf(ulong key)
     {
-        var (first, mark) = PlaceOf(key);
-        return Find(first, mark);
+        var (first, tag) = BucketOf(key);
+        return Find(first, tag);
     }
 
-    private (int First, long Mark) PlaceOf(ulong key) => ((int)(key % (ulong)(_cells.Length / Ways)) * Ways, (long)(key >> 33));
+    private (int First, long Mark) BucketOf(ulong key) => ((int)(key % (ulong)(_cells.Length / Ways)) * Ways, (long)(key >> 33));
 
-    private int Find(int first, long mark)
+    private int Find(int first, long tag)
     {
         for (var i = first; i < first + Ways; i++)
         {
             var cell = Volatile.Read(ref _cells[i]);
-            if (cell >> 32 == mark && (uint)cell > 0)
+            if (cell >> 32 == tag && (uint)cell > 0)
                 return i;
         }
 

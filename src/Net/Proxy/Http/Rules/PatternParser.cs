@@ -5,35 +5,38 @@ namespace HaActors.Net.Proxy.Http.Rules;
 
 internal enum PatternStepKind
 {
-    /// <summary>Takes one of the bytes.</summary>
+    /// <summary>Consumes one byte of a set.</summary>
     Take,
 
-    /// <summary>Goes on at both distances, the first preferred.</summary>
+    /// <summary>Continues at two offsets, preferring the first.</summary>
     Fork,
 
-    /// <summary>Notes the place as an end of a group.</summary>
+    /// <summary>Records the position as a group boundary.</summary>
     Note,
 
-    /// <summary>Only at the beginning of the text.</summary>
+    /// <summary>Matches only at the start of the text.</summary>
     Begin,
 
-    /// <summary>Only at its end.</summary>
+    /// <summary>Matches only at the end of the text.</summary>
     End,
 
     Match,
 }
 
-/// <param name="First">Of a fork a distance from this step; of a note its slot.</param>
-/// <param name="Bytes">By value, whether a byte is taken.</param>
+/// <param name="First">For Fork, an offset from this step. For Note, the capture slot.</param>
+/// <param name="Bytes">Indexed by byte value: true if the step accepts it.</param>
 internal readonly record struct PatternStep(PatternStepKind Kind, int First = 0, int Second = 0, bool[]? Bytes = null);
 
-/// <summary>Turns a regular expression into the steps of a <see cref="CapturePattern"/>. Steps refer to each other by distance, so that they can be repeated.</summary>
+/// <summary>
+/// Compiles a regular expression into the steps of a <see cref="CapturePattern"/>. Steps use relative offsets, so they can be copied for
+/// repetitions.
+/// </summary>
 internal sealed partial class PatternParser
 {
-    /// <summary>Repetitions of repetitions grow fast; no expression for a path comes near.</summary>
-    private const int MostSteps = 1000;
+    /// <summary>Nested repetitions grow quickly. No realistic path pattern comes near this limit.</summary>
+    private const int MaxSteps = 1000;
 
-    private const int Endless = -1;
+    private const int Unbounded = -1;
 
     private readonly string _pattern;
     private int _at;
@@ -41,71 +44,71 @@ internal sealed partial class PatternParser
 
     private PatternParser(string pattern) => _pattern = pattern;
 
-    /// <param name="pattern">One that .NET accepts.</param>
+    /// <param name="pattern">A pattern that .NET accepts.</param>
     public static (PatternStep[] Steps, int Groups) Parse(string pattern)
     {
         var parser = new PatternParser(pattern);
-        var steps = parser.Group(0);
+        var steps = parser.ParseGroup(0);
         return ([.. steps, new PatternStep(PatternStepKind.Match)], parser._groups);
     }
 
-    private ImmutableArray<PatternStep> Group(int number) =>
-        [new(PatternStepKind.Note, 2 * number), .. Either(), new(PatternStepKind.Note, (2 * number) + 1)];
+    private ImmutableArray<PatternStep> ParseGroup(int number) =>
+        [new(PatternStepKind.Note, 2 * number), .. ParseAlternation(), new(PatternStepKind.Note, (2 * number) + 1)];
 
-    private ImmutableArray<PatternStep> Either()
+    private ImmutableArray<PatternStep> ParseAlternation()
     {
         ImmutableArray<PatternStep> first = [];
         while (_at < _pattern.Length && _pattern[_at] is not ('|' or ')'))
-            first = Within([.. first, .. Repeated(One())]);
-        if (!Skip("|"))
+            first = CheckSize([.. first, .. ParseQuantifier(ParseAtom())]);
+        if (!TrySkip("|"))
             return first;
-        var other = Either();
-        return Within([Fork(1, first.Length + 2), .. first, Jump(other.Length + 1), .. other]);
+        var other = ParseAlternation();
+        return CheckSize([Fork(1, first.Length + 2), .. first, Jump(other.Length + 1), .. other]);
     }
 
-    private ImmutableArray<PatternStep> One()
+    private ImmutableArray<PatternStep> ParseAtom()
     {
-        if (Skip("^"))
+        if (TrySkip("^"))
             return [new(PatternStepKind.Begin)];
-        if (Skip("$"))
+        if (TrySkip("$"))
             return [new(PatternStepKind.End)];
-        if (Skip("("))
+        if (TrySkip("("))
         {
-            var inner = Skip("?:") ? Either() : _pattern[_at] == '?' ? throw Unknown() : Group(++_groups);
-            Skip(")");
+            var inner = TrySkip("?:") ? ParseAlternation() : _pattern[_at] == '?' ? throw UnsupportedSyntax() : ParseGroup(++_groups);
+            TrySkip(")");
             return inner;
         }
 
         var word = OneByte().Match(_pattern, _at);
         if (!word.Success)
-            throw Unknown();
+            throw UnsupportedSyntax();
         var regex = new Regex($@"\A(?:{word.Value})\z", RegexOptions.CultureInvariant);
         var bytes = Enumerable.Range(0, 256).Select(value => regex.IsMatch($"{(char)value}")).ToArray();
         if (!bytes.Contains(true))
-            throw Unknown();
+            throw UnsupportedSyntax();
         _at += word.Length;
         return [new(PatternStepKind.Take, Bytes: bytes)];
     }
 
-    private ImmutableArray<PatternStep> Repeated(ImmutableArray<PatternStep> one)
+    private ImmutableArray<PatternStep> ParseQuantifier(ImmutableArray<PatternStep> one)
     {
-        var times = Times().Match(_pattern, _at);
+        var times = Quantifier().Match(_pattern, _at);
         if (!times.Success)
             return one;
         _at += times.Length;
         var isLazy = times.Groups["lazy"].Length > 0;
-        var (least, most) = times.Value[0] switch
+        var (min, max) = times.Value[0] switch
         {
-            '*' => (0, Endless),
-            '+' => (1, Endless),
+            '*' => (0, Unbounded),
+            '+' => (1, Unbounded),
             '?' => (0, 1),
-            _ => (Number("least", 0), Number("most", times.Groups["comma"].Success ? Endless : Number("least", 0))),
+            _ => (Number("least", 0), Number("most", times.Groups["comma"].Success ? Unbounded : Number("least", 0))),
         };
-        ImmutableArray<PatternStep> all = most == Endless ? [Option(isLazy, one.Length + 2), .. one, Jump(-one.Length - 1)] : [];
-        for (var i = least; i < most; i++)
-            all = Within([Option(isLazy, one.Length + all.Length + 1), .. one, .. all]);
-        for (var i = 0; i < least; i++)
-            all = Within([.. one, .. all]);
+        ImmutableArray<PatternStep> all = max == Unbounded ? [Option(isLazy, one.Length + 2), .. one, Jump(-one.Length - 1)] : [];
+        for (var i = min; i < max; i++)
+            all = CheckSize([Option(isLazy, one.Length + all.Length + 1), .. one, .. all]);
+        for (var i = 0; i < min; i++)
+            all = CheckSize([.. one, .. all]);
         return all;
 
         int Number(string group, int otherwise) => times.Groups[group] is { Success: true } found ? int.Parse(found.Value) : otherwise;
@@ -115,25 +118,25 @@ internal sealed partial class PatternParser
 
     private static PatternStep Jump(int distance) => Fork(distance, distance);
 
-    private static PatternStep Option(bool isLazy, int behind) => isLazy ? Fork(behind, 1) : Fork(1, behind);
+    private static PatternStep Option(bool isLazy, int skipDistance) => isLazy ? Fork(skipDistance, 1) : Fork(1, skipDistance);
 
-    private bool Skip(string text)
+    private bool TrySkip(string text)
     {
         var isThere = string.CompareOrdinal(_pattern, _at, text, 0, text.Length) == 0;
         _at += isThere ? text.Length : 0;
         return isThere;
     }
 
-    private static ImmutableArray<PatternStep> Within(ImmutableArray<PatternStep> steps) =>
-        steps.Length <= MostSteps ? steps : throw new NotSupportedException("the expression repeats too much");
+    private static ImmutableArray<PatternStep> CheckSize(ImmutableArray<PatternStep> steps) =>
+        steps.Length <= MaxSteps ? steps : throw new NotSupportedException("the expression repeats too much");
 
-    private NotSupportedException Unknown() =>
+    private NotSupportedException UnsupportedSyntax() =>
         new($"{_pattern[_at..]}: an expression for a path may have groups, classes, alternatives, repetitions, ^ and $");
 
-    // A class, an escape or a letter. What each takes is asked of .NET.
+    // Matches a class, an escape or a literal character. .NET's engine then determines which bytes it accepts.
     [GeneratedRegex(@"\G(?:\[\^?\]?(?:\\.|[^\]\\])*\]|\\x[0-9A-Fa-f]{2}|\\[^0-9xucpPk]|[^\\()|*+?^$\[])", RegexOptions.Singleline)]
     private static partial Regex OneByte();
 
     [GeneratedRegex(@"\G(?:[*+?]|\{(?<least>[0-9]{1,4})(?:(?<comma>,)(?<most>[0-9]{1,4})?)?\})(?<lazy>\??)")]
-    private static partial Regex Times();
+    private static partial Regex Quantifier();
 }

@@ -3,27 +3,33 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy.Http.Rules;
 
-/// <summary>The rules of a frontend or a backend for one kind of message, compiled once per settings for each loop. Evaluating them allocates nothing.</summary>
-/// <param name="seesChanges">Conditions and texts see what rules have made of the message so far, those of this set and of others before it; otherwise
-/// the message as it came.</param>
+/// <summary>
+/// The request or response rules of a frontend or backend, compiled for each loop when the settings change. Evaluation allocates nothing.
+/// </summary>
+/// <param name="seesChanges">
+/// True if conditions and templates see the changes of earlier rules, including those of earlier sets. False if they see the message as
+/// received.
+/// </param>
 internal sealed class RuleSet(ImmutableArray<HttpRule> rules, EventLoop loop, bool seesChanges)
 {
     private readonly CompiledRule[] _rules = [.. rules.Select(rule => new CompiledRule(rule, loop))];
 
     public bool IsEmpty => _rules.Length == 0;
 
-    /// <summary>What its conditions and texts are to look at.</summary>
-    public MessageChanges? Seen(MessageChanges changes) => seesChanges ? changes : null;
+    /// <summary>Returns the changes that conditions and templates may see, or null.</summary>
+    public MessageChanges? VisibleChanges(MessageChanges changes) => seesChanges ? changes : null;
 
-    /// <summary>Applies the rules to a message: marks its fields as dropped, and gathers the rest in the changes.</summary>
-    /// <param name="backend">That a rule chooses; stays as it is if none does.</param>
-    /// <returns>The rule that answers in place of a server; null: none.</returns>
+    /// <summary>
+    /// Applies the rules to a message. Removed fields are marked as dropped; all other edits are collected in the changes.
+    /// </summary>
+    /// <param name="backend">Set if a rule selects a backend, otherwise unchanged.</param>
+    /// <returns>The rule that responds in place of a server, or null.</returns>
     public CompiledRule? Apply(MessageChanges changes, scoped in MessageView message, ref LoopBackend? backend)
     {
         var isAllowed = false;
         foreach (var rule in _rules)
         {
-            if ((isAllowed && rule.Backend is null) || (rule.When is not null && !rule.When.Holds(message)))
+            if ((isAllowed && rule.Backend is null) || (rule.When is not null && !rule.When.Evaluate(message)))
                 continue;
             switch (rule.Action)
             {

@@ -42,18 +42,18 @@ internal sealed class TextCondition : CompiledCondition
             && test.Values.Any(value => dots.Any(each => value.Contains(each, StringComparison.OrdinalIgnoreCase)));
     }
 
-    public override bool Holds(in MessageView message) => _subject switch
+    public override bool Evaluate(in MessageView message) => _subject switch
     {
-        HttpSubject.Path or HttpSubject.Url => message.Request is not null && HoldsForTarget(message),
+        HttpSubject.Path or HttpSubject.Url => message.Request is not null && MatchesTarget(message),
         HttpSubject.Method => message.Request is { } request && _asWritten.Matches(request.MethodText(message.Bytes)),
-        HttpSubject.Variable => (message.TryVariable(_name, out var value) && _asWritten.Matches(value))
-            || (message.TryNormalizedVariable(_name, out var normalized) && _asWritten.Matches(normalized)),
+        HttpSubject.Variable => (message.TryGetVariable(_name, out var value) && _asWritten.Matches(value))
+            || (message.TryGetNormalizedVariable(_name, out var normalized) && _asWritten.Matches(normalized)),
         HttpSubject.ServerName => !message.Bytes.IsEmpty
             && (_asWritten.Matches(message.Bytes) || (message.Bytes[^1] == '.' && _asWritten.Matches(message.Bytes.TrimEnd((byte)'.')))),
-        _ => HoldsForHeader(message),
+        _ => MatchesHeader(message),
     };
 
-    private bool HoldsForTarget(in MessageView message)
+    private bool MatchesTarget(in MessageView message)
     {
         var target = message.Normalized;
         var isPath = _subject == HttpSubject.Path;
@@ -64,19 +64,19 @@ internal sealed class TextCondition : CompiledCondition
             || ((!target.HasDotSegments || _detectsDotSegments) && _asWritten.Matches(sent));
     }
 
-    private bool HoldsForHeader(in MessageView message)
+    private bool MatchesHeader(in MessageView message)
     {
         var hostOf = _isHost && message.Request is { NormalizesHost: true } ? message.Request : null;
-        for (var place = 0; message.Next(_name, ref place, out var value);)
+        for (var position = 0; message.TryGetNextHeader(_name, ref position, out var value);)
         {
             // The whole value first: a User-Agent contains commas and is still one value.
-            if (HoldsForValue(value, hostOf))
+            if (MatchesValue(value, hostOf))
                 return true;
             if (_subject != HttpSubject.Header || !value.Contains((byte)','))
                 continue;
             for (var at = 0; at <= value.Length;)
             {
-                if (HoldsForValue(HeaderItems.Next(value, ref at), hostOf))
+                if (MatchesValue(HeaderItems.Next(value, ref at), hostOf))
                     return true;
             }
         }
@@ -85,7 +85,7 @@ internal sealed class TextCondition : CompiledCondition
     }
 
     /// <param name="hostOf">The request, if the value is its host and is to be normalized.</param>
-    private bool HoldsForValue(ReadOnlySpan<byte> value, RequestHead? hostOf)
+    private bool MatchesValue(ReadOnlySpan<byte> value, RequestHead? hostOf)
     {
         if (hostOf is null)
             return _asWritten.Matches(value);

@@ -2,7 +2,10 @@ using System.Text;
 
 namespace HaActors.Net.Proxy.Http.Rules;
 
-/// <summary>Changes what a place in a text has given, as HAProxy's converter of that name: lower, upper, field, word, iif, regsub, map, map_beg.</summary>
+/// <summary>
+/// Transforms the value of a placeholder, like the HAProxy converter of the same name: lower, upper, field, word, iif, regsub, map,
+/// map_beg.
+/// </summary>
 internal sealed class TextConverter
 {
     private readonly string _name;
@@ -15,33 +18,33 @@ internal sealed class TextConverter
     private TextConverter(string name, int index, string first, string second, TextSubstitution? substitution = null, TextMap? map = null) =>
         (_name, _index, _first, _second, _substitution, _map) = (name, index, Encoding.Latin1.GetBytes(first), Encoding.Latin1.GetBytes(second), substitution, map);
 
-    /// <param name="call">Such as <c>field(1,:)</c>.</param>
-    /// <returns>Null: there is none like that.</returns>
-    /// <exception cref="ArgumentException">An expression is none, or a file cannot be read.</exception>
-    /// <exception cref="NotSupportedException">An expression has what <see cref="CapturePattern"/> does not know.</exception>
+    /// <param name="call">For example <c>field(1,:)</c>.</param>
+    /// <returns>Null if the converter is unknown.</returns>
+    /// <exception cref="ArgumentException">A pattern is invalid, or a file cannot be read.</exception>
+    /// <exception cref="NotSupportedException">A pattern uses syntax that <see cref="CapturePattern"/> does not support.</exception>
     public static TextConverter? TryParse(string call)
     {
         var open = call.IndexOf('(');
-        var (name, arguments) = open > 0 && call.EndsWith(')') ? (call[..open], TextFormat.Cut(call[(open + 1)..^1]).ToArray()) : (call, []);
+        var (name, arguments) = open > 0 && call.EndsWith(')') ? (call[..open], TextFormat.SplitAtCommas(call[(open + 1)..^1]).ToArray()) : (call, []);
         return (name, arguments) switch
         {
             ("lower" or "upper", []) => new TextConverter(name, 0, "", ""),
             ("iif", [var yes, var no]) => new TextConverter(name, 0, yes, no),
-            ("map" or "map_str" or "map_beg", [var file, .. var usual]) when usual.Length < 2 => new TextConverter("map", 0, "", usual is [var text] ? text : "", map: new TextMap(file, name == "map_beg")),
+            ("map" or "map_str" or "map_beg", [var file, .. var fallback]) when fallback.Length < 2 => new TextConverter("map", 0, "", fallback is [var text] ? text : "", map: new TextMap(file, name == "map_beg")),
             ("regsub", [var regex, var with, .. var flags]) when flags is [] or ["g"] => new TextConverter(name, 0, "", "", new TextSubstitution(regex, with, flags.Length > 0)),
             ("field" or "word", [var number, "", ""]) when int.TryParse(number, out var index) && index != 0 => new TextConverter(name, index, ",", ""),
-            ("field" or "word", [var number, { Length: > 0 } letters]) when int.TryParse(number, out var index) && index != 0 => new TextConverter(name, index, letters, ""),
+            ("field" or "word", [var number, { Length: > 0 } delimiters]) when int.TryParse(number, out var index) && index != 0 => new TextConverter(name, index, delimiters, ""),
             _ => null,
         };
     }
 
     public bool IsMap => _map is not null;
 
-    /// <summary>Changes what was written from a place on.</summary>
+    /// <summary>Transforms the bytes written from an offset on.</summary>
     /// <returns>False if this is a map without an entry for the text.</returns>
     public bool Apply(scoped ref HeadWriter writer, int start)
     {
-        var text = writer.From(start);
+        var text = writer.WrittenFrom(start);
         switch (_name)
         {
             case "lower":
@@ -64,7 +67,7 @@ internal sealed class TextConverter
                 writer.Add(holds ? _first : _second);
                 break;
             default:
-                var (at, length) = Part(text);
+                var (at, length) = FindField(text);
                 writer.Keep(start, at, length);
                 break;
         }
@@ -72,8 +75,10 @@ internal sealed class TextConverter
         return true;
     }
 
-    /// <summary>The part of that number between the letters, from the end if it is negative; of <c>word</c>, empty ones do not count.</summary>
-    private (int At, int Length) Part(ReadOnlySpan<byte> text)
+    /// <summary>
+    /// Finds the field with the configured index between delimiters. A negative index counts from the end. <c>word</c> skips empty fields.
+    /// </summary>
+    private (int At, int Length) FindField(ReadOnlySpan<byte> text)
     {
         var skipsEmpty = _name == "word";
         var left = Math.Abs(_index);

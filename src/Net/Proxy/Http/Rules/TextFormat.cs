@@ -3,9 +3,9 @@ using System.Text;
 namespace HaActors.Net.Proxy.Http.Rules;
 
 /// <summary>
-/// A text of a rule with places for what a message says, in HAProxy's words: <c>%[src]</c>, <c>src_port</c>, <c>dst</c>, <c>dst_port</c>, <c>ssl_fc</c> (1 or 0),
-/// <c>method</c>, <c>path</c>, <c>query</c> (with its question mark), <c>uri</c> (both), <c>host</c>, <c>hdr(NAME)</c> (its last value between
-/// commas), <c>fhdr(NAME)</c> (the last header of that name with its commas), <c>var(NAME)</c>, and converters behind them:
+/// A rule's text template with placeholders in HAProxy syntax: <c>%[src]</c>, <c>src_port</c>, <c>dst</c>, <c>dst_port</c>, <c>ssl_fc</c>
+/// (1 or 0), <c>method</c>, <c>path</c>, <c>query</c> (with its question mark), <c>uri</c> (path and query), <c>host</c>, <c>hdr(NAME)</c>
+/// (the last comma-separated value), <c>fhdr(NAME)</c> (the whole last header of that name) and <c>var(NAME)</c>. Converters may follow:
 /// <c>%[hdr(host),field(1,:),lower]</c>.
 /// </summary>
 public sealed class TextFormat
@@ -33,14 +33,16 @@ public sealed class TextFormat
 
     private TextFormat((Part, byte[], TextConverter[])[] parts) => _parts = parts;
 
-    /// <summary>What stands there whatever the message.</summary>
+    /// <summary>The literal parts, without placeholders.</summary>
     public string Literal => string.Concat(_parts.Where(part => part.Part == Part.Literal).Select(part => Encoding.Latin1.GetString(part.Text)));
 
-    /// <summary>It says something that answers do not know.</summary>
-    public bool AsksRequest => _parts.Any(part => part.Part is Part.Method or Part.Path or Part.Query or Part.Uri or Part.Host);
+    /// <summary>True if a placeholder is available only in requests.</summary>
+    public bool NeedsRequest => _parts.Any(part => part.Part is Part.Method or Part.Path or Part.Query or Part.Uri or Part.Host);
 
-    /// <summary>Takes a text apart; null if it contains an unknown place.</summary>
-    /// <param name="hasGroups">Whether a backslash and a digit stand for a group of an expression, and one before another letter for that letter.</param>
+    /// <summary>Parses a template. Returns null if it contains an unknown placeholder.</summary>
+    /// <param name="hasGroups">
+    /// True if a backslash and a digit refer to a capture group, and a backslash escapes any other character.
+    /// </param>
     public static TextFormat? TryParse(string text, bool hasGroups = false)
     {
         var parts = new List<(Part, byte[], TextConverter[])>();
@@ -66,10 +68,10 @@ public sealed class TextFormat
             }
             else
             {
-                var close = i + 1 < text.Length && text[i + 1] == '[' ? End(text, i + 2) : -1;
+                var close = i + 1 < text.Length && text[i + 1] == '[' ? FindClosingBracket(text, i + 2) : -1;
                 if (close < 0)
                     return null;
-                if (Place(text[(i + 2)..close]) is not { } place)
+                if (ParsePlaceholder(text[(i + 2)..close]) is not { } place)
                     return null;
                 Add(place);
                 i = close;
@@ -89,9 +91,9 @@ public sealed class TextFormat
         }
     }
 
-    /// <summary>Writes the text of a message. Places that need a request are empty in an answer.</summary>
-    /// <param name="pattern">Of a text with groups.</param>
-    /// <param name="matched">What it has just matched.</param>
+    /// <summary>Expands the template for a message. Request placeholders are empty in a response.</summary>
+    /// <param name="pattern">The pattern that supplies the capture groups, if any.</param>
+    /// <param name="matched">The text that the pattern has just matched.</param>
     internal void Write(
         scoped ref HeadWriter writer,
         scoped in MessageView message,
@@ -143,7 +145,7 @@ public sealed class TextFormat
             WriteRequest(ref writer, part, message, form);
         if (form != UriForm.Forwarded && IsHost(part, name) && message.Request is { NormalizesHost: true } request)
         {
-            var host = request.NormalizeHost(writer.From(start), out var nameLength);
+            var host = request.NormalizeHost(writer.WrittenFrom(start), out var nameLength);
             writer.Keep(start, 0, 0);
             writer.Add(form == UriForm.Normalized ? host[..nameLength] : host);
         }
@@ -159,7 +161,7 @@ public sealed class TextFormat
 
     private static void WriteVariable(scoped ref HeadWriter writer, scoped in MessageView message, ReadOnlySpan<byte> name, UriForm form)
     {
-        if ((form != UriForm.Forwarded && message.TryNormalizedVariable(name, out var value)) || message.TryVariable(name, out value))
+        if ((form != UriForm.Forwarded && message.TryGetNormalizedVariable(name, out var value)) || message.TryGetVariable(name, out value))
             writer.Add(value);
     }
 
@@ -186,7 +188,7 @@ public sealed class TextFormat
     private static void WriteHeader(scoped ref HeadWriter writer, scoped in MessageView message, ReadOnlySpan<byte> name, bool isWhole)
     {
         ReadOnlySpan<byte> last = default;
-        for (var place = 0; message.Next(name, ref place, out var value);)
+        for (var place = 0; message.TryGetNextHeader(name, ref place, out var value);)
             last = value;
         writer.Add(isWhole ? last : HeaderItems.Last(last));
     }
@@ -205,17 +207,17 @@ public sealed class TextFormat
         writer.Add(normalized is { Differs: true } ? normalized.Url[normalized.Path.Length..] : message.Query);
     }
 
-    private static (Part, byte[], TextConverter[])? Place(string text)
+    private static (Part, byte[], TextConverter[])? ParsePlaceholder(string text)
     {
-        var calls = Cut(text);
+        var calls = SplitAtCommas(text);
         TextConverter[] converters = [.. calls.Skip(1).Select(TextConverter.TryParse).OfType<TextConverter>()];
-        if (converters.Length < calls.Count - 1 || Fetch(calls[0]) is not { } place)
+        if (converters.Length < calls.Count - 1 || ParseFetch(calls[0]) is not { } place)
             return null;
         return (place.Part, place.Name, converters);
     }
 
-    /// <summary>Parts at the commas that stand in no parentheses and brackets.</summary>
-    internal static List<string> Cut(string text)
+    /// <summary>Splits at commas outside parentheses and brackets.</summary>
+    internal static List<string> SplitAtCommas(string text)
     {
         var calls = new List<string>();
         var (start, depth) = (0, 0);
@@ -232,8 +234,8 @@ public sealed class TextFormat
         return calls;
     }
 
-    /// <summary>Where the bracket closes that is open at a place; -1: nowhere.</summary>
-    private static int End(string text, int at)
+    /// <summary>Finds the bracket that closes the one open at a position. Returns -1 if there is none.</summary>
+    private static int FindClosingBracket(string text, int at)
     {
         for (var depth = 1; at < text.Length; at++)
         {
@@ -245,9 +247,9 @@ public sealed class TextFormat
         return -1;
     }
 
-    private static int Depth(char letter) => letter is '(' or '[' ? 1 : letter is ')' or ']' ? -1 : 0;
+    private static int Depth(char character) => character is '(' or '[' ? 1 : character is ')' or ']' ? -1 : 0;
 
-    private static (Part Part, byte[] Name)? Fetch(string name) => name switch
+    private static (Part Part, byte[] Name)? ParseFetch(string name) => name switch
     {
         "src" => (Part.Source, []),
         "src_port" => (Part.SourcePort, []),
@@ -259,7 +261,7 @@ public sealed class TextFormat
         "query" => (Part.Query, []),
         "uri" => (Part.Uri, []),
         "host" => (Part.Host, []),
-        _ when Argument(name, "hdr(") is { } header => (HeaderItems.IsSingle(Encoding.ASCII.GetString(header)) ? Part.FullHeader : Part.Header, header),
+        _ when Argument(name, "hdr(") is { } header => (HeaderItems.IsSingleValued(Encoding.ASCII.GetString(header)) ? Part.FullHeader : Part.Header, header),
         _ when Argument(name, "fhdr(") is { } header => (Part.FullHeader, header),
         _ when Argument(name, "var(") is { } variable => (Part.Variable, variable),
         _ => null,

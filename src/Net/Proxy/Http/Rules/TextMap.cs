@@ -8,12 +8,12 @@ namespace HaActors.Net.Proxy.Http.Rules;
 /// </summary>
 internal sealed class TextMap
 {
-    private readonly Dictionary<byte[], byte[]> _values = new(new Bytes());
+    private readonly Dictionary<byte[], byte[]> _values = new(new ByteComparer());
     private readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> _lookup;
-    private readonly int _longest;
+    private readonly int _maxKeyLength;
     private readonly bool _isPrefix;
 
-    /// <param name="isPrefix">The longest key that a text begins with counts, not one that is all of it.</param>
+    /// <param name="isPrefix">True for longest-prefix matching, false for exact matching.</param>
     /// <exception cref="FormatException">The file cannot be read.</exception>
     public TextMap(string file, bool isPrefix)
     {
@@ -22,17 +22,17 @@ internal sealed class TextMap
         foreach (var line in ListFile.Read(file))
         {
             var pair = line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries);
-            // Of several the first counts.
+            // The first of duplicate keys wins.
             _values.TryAdd(Encoding.Latin1.GetBytes(pair[0]), pair.Length < 2 ? [] : Encoding.Latin1.GetBytes(pair[1]));
         }
 
-        _longest = _values.Keys.Select(key => key.Length).DefaultIfEmpty().Max();
+        _maxKeyLength = _values.Keys.Select(key => key.Length).DefaultIfEmpty().Max();
     }
 
-    /// <summary>The value for a text; null: there is none.</summary>
+    /// <summary>Returns the value for a text, or null.</summary>
     public byte[]? Find(ReadOnlySpan<byte> text)
     {
-        for (var length = _isPrefix ? Math.Min(text.Length, _longest) : text.Length; length >= 0; length--)
+        for (var length = _isPrefix ? Math.Min(text.Length, _maxKeyLength) : text.Length; length >= 0; length--)
         {
             if (_lookup.TryGetValue(text[..length], out var value))
                 return value;
@@ -43,7 +43,7 @@ internal sealed class TextMap
         return null;
     }
 
-    private sealed class Bytes : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
+    private sealed class ByteComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>
     {
         private readonly ulong _seed = (ulong)Random.Shared.NextInt64();
 

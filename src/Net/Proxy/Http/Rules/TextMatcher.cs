@@ -46,17 +46,17 @@ internal sealed class TextMatcher
         switch (_match)
         {
             case HttpMatch.Exact:
-                return value.Length == text.Length && Same(text, value);
+                return value.Length == text.Length && AreEqual(text, value);
             case HttpMatch.Begin:
-                return Same(text[..value.Length], value);
+                return AreEqual(text[..value.Length], value);
             case HttpMatch.End:
-                return Same(text[^value.Length..], value);
+                return AreEqual(text[^value.Length..], value);
             default:
                 if (!_ignoreCase)
                     return text.IndexOf(value) >= 0;
                 for (var at = 0; at + value.Length <= text.Length; at++)
                 {
-                    if (Same(text.Slice(at, value.Length), value))
+                    if (AreEqual(text.Slice(at, value.Length), value))
                         return true;
                 }
 
@@ -64,11 +64,11 @@ internal sealed class TextMatcher
         }
     }
 
-    private bool Same(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value) =>
-        _ignoreCase ? SameLetters(text, value) : text.SequenceEqual(value);
+    private bool AreEqual(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value) =>
+        _ignoreCase ? EqualsIgnoreAsciiCase(text, value) : text.SequenceEqual(value);
 
-    // Letters of ASCII only; Ascii.EqualsIgnoreCase is false for anything beyond it.
-    private static bool SameLetters(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value)
+    // Folds ASCII letters only. Ascii.EqualsIgnoreCase cannot be used, because it returns false for any non-ASCII input.
+    private static bool EqualsIgnoreAsciiCase(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value)
     {
         for (var i = 0; i < text.Length; i++)
         {
@@ -79,7 +79,7 @@ internal sealed class TextMatcher
         return true;
     }
 
-    private static int Lower(byte letter) => letter is >= (byte)'A' and <= (byte)'Z' ? letter | 0x20 : letter;
+    private static int Lower(byte character) => character is >= (byte)'A' and <= (byte)'Z' ? character | 0x20 : character;
 
     private bool MatchesRegex(ReadOnlySpan<byte> text)
     {

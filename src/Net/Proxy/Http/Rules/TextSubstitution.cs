@@ -3,25 +3,25 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy.Http.Rules;
 
-/// <summary>Replaces what an expression matches within a text, once or everywhere (HAProxy <c>regsub</c>).</summary>
-/// <param name="with">Where a backslash and a digit stand for a group.</param>
+/// <summary>Replaces the first match or all matches of a pattern in a text (HAProxy <c>regsub</c>).</summary>
+/// <param name="with">The replacement. A backslash and a digit refer to a capture group.</param>
 internal sealed class TextSubstitution(string regex, string with, bool everywhere)
 {
     private readonly CapturePattern _pattern = new(regex);
     private readonly byte[] _with = Encoding.Latin1.GetBytes(with);
-    private readonly byte[] _text = new byte[NodeSettings.MostBufferSize];
+    private readonly byte[] _text = new byte[NodeSettings.MaxBufferSize];
 
-    /// <summary>Changes what was written from a place on.</summary>
+    /// <summary>Transforms the bytes written from an offset on.</summary>
     public void Apply(scoped ref HeadWriter writer, int start)
     {
-        var text = writer.From(start);
+        var text = writer.WrittenFrom(start);
         if (!text.TryCopyTo(_text))
             return;
         ReadOnlySpan<byte> rest = _text.AsSpan(0, text.Length);
         writer.Keep(start, 0, 0);
         while (_pattern.Match(rest))
         {
-            var (from, to) = _pattern.Found;
+            var (from, to) = _pattern.MatchRange;
             writer.Add(rest[..from]);
             for (var i = 0; i < _with.Length; i++)
             {

@@ -1,0 +1,56 @@
+using System.Globalization;
+
+namespace HaActors.Lab.Measure;
+
+/// <summary>How long processes ran on a CPU and how long they waited in the run queue. Reveals an overloaded machine.</summary>
+public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
+{
+    /// <summary>More time was spent waiting than working.</summary>
+    public bool IsStarved => Waited > Ran;
+
+    /// <summary>Returns the totals since the threads started. Processes that have exited are ignored.</summary>
+    /// <param name="names">The names of the threads to include; empty for all.</param>
+    public static CpuSchedulingStats Of(IEnumerable<int> processes, params string[] names)
+    {
+        var shares = ByThread(processes, names).Select(pair => pair.Share).ToList();
+        return new CpuSchedulingStats(new TimeSpan(shares.Sum(share => share.Ran.Ticks)), new TimeSpan(shares.Sum(share => share.Waited.Ticks)));
+    }
+
+    /// <summary>Returns the times per thread, identified by its folder in /proc.</summary>
+    public static List<(string Thread, CpuSchedulingStats Share)> ByThread(IEnumerable<int> processes, params string[] names)
+    {
+        List<(string, CpuSchedulingStats)> shares = [];
+        foreach (var thread in processes.SelectMany(Threads))
+        {
+            try
+            {
+                if (names.Length > 0 && !names.Contains(File.ReadAllText($"{thread}/comm").TrimEnd()))
+                    continue;
+
+                // Nanoseconds on a CPU, nanoseconds in the run queue, time slices: Documentation/scheduler/sched-stats.rst.
+                var words = File.ReadAllText($"{thread}/schedstat").Split(' ');
+                shares.Add((thread, new CpuSchedulingStats(Nanoseconds(words[0]), Nanoseconds(words[1]))));
+            }
+            catch (IOException)
+            {
+                // The thread has exited.
+            }
+        }
+
+        return shares;
+    }
+
+    private static TimeSpan Nanoseconds(string text) => new(long.Parse(text, CultureInfo.InvariantCulture) / TimeSpan.NanosecondsPerTick);
+
+    private static string[] Threads(int process)
+    {
+        try
+        {
+            return Directory.GetDirectories($"/proc/{process}/task");
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,185 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using HaActors.Actors.Intent;
+using HaActors.Actors.Messages;
+
+namespace HaActors.Actors.Cluster;
+
+/// <summary>
+/// One node's view of the cluster: the members, their reports and health states, and the active plan. Immutable. The gossip actor owns the
+/// current snapshot and its parent distributes it. Every method is a pure merge.
+/// </summary>
+/// <param name="Plan">The active plan; <see cref="Plan.None"/> before the first.</param>
+/// <param name="Reports">The latest report of each node, kept while the node is a member or not yet known as one.</param>
+/// <param name="Health">The latest health reports of each node.</param>
+/// <param name="Stale">Nodes whose last report is too old to show which VIPs they own.</param>
+public sealed record ClusterSnapshot(
+    Membership View,
+    Plan Plan,
+    ImmutableSortedDictionary<string, ClusterMessages.NodeReport> Reports,
+    ClusterHealthTable Health,
+    ImmutableHashSet<string> Stale) : INodeMessage
+{
+    // Cached, because the owners are looked up once per VIP.
+    private OwnerCache? _owners;
+
+    /// <summary>When this node received each report, from <see cref="TimeProvider.GetTimestamp"/>.</summary>
+    public ImmutableDictionary<string, long> ReceivedAt { get; init; } = ImmutableDictionary<string, long>.Empty;
+
+    /// <summary>The state set by operator commands.</summary>
+    public OperatorIntent Intent { get; init; } = OperatorIntent.Empty;
+
+    /// <summary>The drains that the plan follows or, without a plan, that the next one will follow.</summary>
+    public ImmutableSortedSet<string> Drains => Plan.Epoch > 0 ? Plan.Drains : Intent.Drains;
+
+    /// <summary>The pinned node by VIP, from the same source as <see cref="Drains"/>.</summary>
+    public ImmutableSortedDictionary<string, string> Pins => Plan.Epoch > 0 ? Plan.Pins : Intent.Pins;
+
+    /// <summary>The former members.</summary>
+    public AbsenceTable Absent { get; init; } = AbsenceTable.Empty;
+
+    /// <summary>The last reports of former members, kept while they count as lost.</summary>
+    public ImmutableDictionary<string, ClusterMessages.NodeReport> LastReports { get; init; } = ImmutableDictionary<string, ClusterMessages.NodeReport>.Empty;
+
+    /// <summary>The initial snapshot, before any message has arrived.</summary>
+    public static ClusterSnapshot Empty(Address self) => new(
+        new Membership(null, self, ImmutableSortedDictionary<string, NodeMember>.Empty),
+        Plan.None,
+        ImmutableSortedDictionary.Create<string, ClusterMessages.NodeReport>(StringComparer.Ordinal),
+        ClusterHealthTable.Empty,
+        []);
+
+    /// <summary>Merges a new membership and discards the state of departed nodes.</summary>
+    public ClusterSnapshot With(Membership view) =>
+        (this with { View = view, LastReports = LastReports.SetItems(Reports.Where(report => !view.Nodes.ContainsKey(report.Key))) })
+        .Without(View.Nodes.Keys.Where(name => !view.Nodes.ContainsKey(name)))
+        .With(Absent);
+
+    /// <summary>Replaces the table of former members.</summary>
+    public ClusterSnapshot With(AbsenceTable absent)
+    {
+        var gone = LastReports.Keys.Where(name => View.Nodes.ContainsKey(name) || absent.Entries.GetValueOrDefault(name)?.IsExpected != false).ToList();
+        return ReferenceEquals(absent, Absent) && gone.Count == 0 ? this : this with { Absent = absent, LastReports = LastReports.RemoveRange(gone) };
+    }
+
+    /// <summary>Sets the nodes whose reports are stale, and discards the state of those that are not members.</summary>
+    public ClusterSnapshot WithStale(ImmutableHashSet<string> stale) =>
+        stale.SetEquals(Stale) ? this : (this with { Stale = stale }).Without(stale.Where(name => !View.Nodes.ContainsKey(name)));
+
+    /// <summary>Merges a report if it is newer than the stored one.</summary>
+    /// <param name="now">A value of <see cref="TimeProvider.GetTimestamp"/>.</param>
+    public ClusterSnapshot With(ClusterMessages.NodeReport report, long now = 0) =>
+        Reports.TryGetValue(report.Node, out var known)
+        && !IsNewer(report.Node, report.Incarnation, report.Version, known.Incarnation, known.Version)
+            ? this
+            : this with
+            {
+                Reports = Reports.SetItem(report.Node, report),
+                Stale = Stale.Remove(report.Node),
+                ReceivedAt = ReceivedAt.SetItem(report.Node, now),
+            };
+
+    /// <summary>
+    /// Merges a health report if it is newer than the stored one. A node sends its node report first, so a health report without one comes
+    /// from a departed node. It is ignored, because nothing would remove it later.
+    /// </summary>
+    public ClusterSnapshot With(ClusterMessages.HealthReport report) =>
+        !Reports.ContainsKey(report.Node)
+        || Health.PreviousOf(report) is { } known
+        && !IsNewer(report.Node, report.Incarnation, report.Version, known.Incarnation, known.Version)
+            ? this
+            : this with { Health = Health.With(report) };
+
+    /// <summary>Adopts the plan if it supersedes the current one.</summary>
+    public ClusterSnapshot With(Plan plan) => plan.Supersedes(Plan) ? this with { Plan = plan } : this;
+
+    /// <summary>
+    /// Returns the node that reports itself as Master, by VIP. If several do, as during a move, the best ranked wins. A stopping node wins
+    /// only if no other node claims the VIP.
+    /// </summary>
+    public ImmutableDictionary<string, string> Owners()
+    {
+        // A "with" copy also copies this field, although its reports may differ.
+        if (_owners is { } known && ReferenceEquals(known.Of, this))
+            return known.ByVip;
+
+        var claims = from report in Reports.Values
+                     where HasCurrentReport(report.Node)
+                     from owned in report.Owned
+                     group report.Node by owned.Vip;
+        var owners = claims.ToImmutableDictionary(
+            claim => claim.Key,
+            claim => claim.MinBy(node => (Reports[node].Drained, (uint)RankOf(claim.Key, node)))!);
+        _owners = new OwnerCache(this, owners);
+        return owners;
+    }
+
+    /// <summary>Returns the VIPs that no node owns and that the nodes report as owned by another router on the segment.</summary>
+    public ImmutableDictionary<string, ClusterMessages.ForeignVip> ExternalMasters()
+    {
+        var reported = Reports.Values.Where(report => report.Foreign is not null && HasCurrentReport(report.Node)).SelectMany(report => report.Foreign!.Value).ToList();
+        if (reported.Count == 0)
+            return ImmutableDictionary<string, ClusterMessages.ForeignVip>.Empty;
+
+        var owners = Owners();
+        var nodes = View.Nodes.Values.Select(node => $"{node.Address.Host}:").Concat(Absent.Entries.Values.Select(lost => lost.Address)).ToList();
+        return reported.Where(vip => !owners.ContainsKey(vip.Vip) && !nodes.Exists(node => node.StartsWith($"{vip.Address}:", StringComparison.Ordinal)))
+            .GroupBy(vip => vip.Vip)
+            .ToImmutableDictionary(claims => claims.Key, claims => claims.MaxBy(vip => vip.Priority)!);
+    }
+
+    /// <summary>Whether the node is a reachable member and its last report is not stale.</summary>
+    public bool HasCurrentReport(string node) =>
+        !Stale.Contains(node) && View.Nodes.TryGetValue(node, out var member) && member.Reachable;
+
+    /// <summary>Whether the node is shutting down or leaving gracefully.</summary>
+    public bool IsStopping(string node) =>
+        (Reports.TryGetValue(node, out var report) && report.Drained) || (View.Nodes.TryGetValue(node, out var member) && member.IsLeaving);
+
+    /// <summary>Whether the node should own no VIPs, because it is drained or stopping.</summary>
+    public bool IsWithdrawn(string node) => Drains.Contains(node) || IsStopping(node);
+
+    /// <summary>
+    /// Whether every reachable member has reported and none has a newer plan. The snapshot is then complete enough to make or apply a plan.
+    /// </summary>
+    public bool IsSettled() =>
+        View.Nodes.Values.All(node => !node.IsUp || !node.Reachable || HasReported(node))
+        && CatalogComparison.IsComplete(this)
+        && Reports.Values.All(report => report.Epoch == 0 || !HasNewerPlan(report));
+
+    /// <summary>Whether the member has reported in its current incarnation.</summary>
+    public bool HasReported(NodeMember node) =>
+        Reports.TryGetValue(node.Name, out var report) && report.Incarnation == node.Incarnation;
+
+    /// <summary>Whether the sender of the report has a newer plan than this node.</summary>
+    public bool HasNewerPlan(ClusterMessages.NodeReport report) => report.PlanStamp.IsLaterThan(Plan.Stamp);
+
+    /// <summary>Returns the node's zero-based position in the VIP's ranking, or -1 if it is not ranked.</summary>
+    public int RankOf(string vip, string node) =>
+        Plan.Rankings.TryGetValue(vip, out var ranking) ? ranking.Nodes.IndexOf(node) : -1;
+
+    private sealed class OwnerCache(ClusterSnapshot of, ImmutableDictionary<string, string> byVip)
+    {
+        public ClusterSnapshot Of => of;
+
+        public ImmutableDictionary<string, string> ByVip => byVip;
+    }
+
+    private ClusterSnapshot Without(IEnumerable<string> nodes)
+    {
+        var gone = nodes.ToImmutableHashSet();
+        return this with
+        {
+            Reports = Reports.RemoveRange(gone),
+            Health = Health.Without(gone),
+            Stale = Stale.Except(gone),
+            ReceivedAt = ReceivedAt.RemoveRange(gone),
+        };
+    }
+
+    // The incarnation in the membership wins over any other. Between two unknown incarnations, the later message wins.
+    private bool IsNewer(string node, long incarnation, long version, long knownIncarnation, long knownVersion) =>
+        incarnation == knownIncarnation
+            ? version > knownVersion
+            : !View.Nodes.TryGetValue(node, out var member) || member.Incarnation != knownIncarnation;
+}

@@ -1,0 +1,63 @@
+using System.Collections.Concurrent;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Traffic;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Health;
+
+/// <summary>
+/// The last known state of each server. Survives reloads and restarts of the actor system, so a server that was up, down or disabled by its
+/// agent does not become unknown again, and changes in between are detected. Thread-safe.
+/// </summary>
+public sealed class HealthStateStore
+{
+    private readonly PerServerStore<HealthMessages.ServerChecked> _results = new();
+
+    /// <summary>The states requested by agents.</summary>
+    internal PerServerStore<AgentState> Agents { get; } = new();
+
+    /// <summary>The state of each server when its backend last evaluated it. Changes are detected against it.</summary>
+    internal PerServerStore<LastServerState> LastStates { get; } = new();
+
+    /// <summary>When each server entered its state.</summary>
+    internal PerServerStore<ServerTime> Times { get; } = new();
+
+    /// <summary>The history of each backend, by name.</summary>
+    internal ConcurrentDictionary<string, ServerHistory> Backends { get; } = [];
+
+    /// <summary>Whether no server has a result yet, as at process start.</summary>
+    public bool IsEmpty => _results.IsEmpty;
+
+    /// <summary>Stores a check result.</summary>
+    public void Set(ServerSettings server, HealthMessages.ServerChecked result) => _results.Set(result.Backend, server, result);
+
+    /// <summary>Returns the server's last check result, or null.</summary>
+    public HealthMessages.ServerChecked? Get(string backend, ServerSettings server) => _results.Get(backend, server.Name);
+
+    /// <summary>
+    /// Removes the state of servers that were removed, changed address, or no longer have a check or agent. If such a server returned in a
+    /// later revision, its state could be days old.
+    /// </summary>
+    /// <param name="changed">The backends that differ, or null if any may.</param>
+    public void Prune(ServiceSettings settings, IReadOnlySet<string>? changed)
+    {
+        bool MayDiffer(string backend) => changed?.Contains(backend) != false;
+        var all = (from backend in settings.Backends where MayDiffer(backend.Name) from server in backend.Servers select (Backend: backend, Server: server)).ToList();
+        _results.Retain(MayDiffer, all.Where(each => each.Backend.IsChecked(each.Server)));
+        Agents.Retain(MayDiffer, all.Where(each => each.Server.Health.Agent is not null));
+        LastStates.Retain(MayDiffer, all);
+        Times.Retain(MayDiffer, all);
+        foreach (var gone in Backends.Keys.Except(settings.Backends.Select(backend => backend.Name)))
+            Backends.TryRemove(gone, out _);
+    }
+
+    /// <summary>Returns the rise/fall counter to resume from. A transition in progress is counted again from zero.</summary>
+    public HealthCounter CounterOf(string backend, ServerSettings server) => Get(backend, server)?.State switch
+    {
+        HealthState.Up or HealthState.GoingDown => new HealthCounter(HealthState.Up, 0),
+        HealthState.Draining => new HealthCounter(HealthState.Draining, 0),
+        HealthState.Down or HealthState.GoingUp => new HealthCounter(HealthState.Down, 0),
+        _ => HealthCounter.Initial,
+    };
+}

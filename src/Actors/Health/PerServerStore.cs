@@ -1,0 +1,31 @@
+using System.Collections.Concurrent;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Health;
+
+/// <summary>Stores one value per server. Thread-safe.</summary>
+internal sealed class PerServerStore<T>
+    where T : class
+{
+    private readonly ConcurrentDictionary<ServerName, Entry> _entries = [];
+
+    public bool IsEmpty => _entries.IsEmpty;
+
+    public void Set(string backend, ServerSettings server, T note) => _entries[new ServerName(backend, server.Name)] = new Entry(server.Host, server.Port, note);
+
+    /// <summary>Returns the server's value, or null if there is none.</summary>
+    public T? Get(string backend, string server) => _entries.TryGetValue(new ServerName(backend, server), out var known) ? known.Value : null;
+
+    /// <summary>Within the selected backends, removes the servers that are not listed or whose address has changed.</summary>
+    public void Retain(Func<string, bool> backends, IEnumerable<(BackendSettings Backend, ServerSettings Server)> servers)
+    {
+        var kept = servers.ToDictionary(each => new ServerName(each.Backend.Name, each.Server.Name), each => each.Server);
+        foreach (var (server, known) in _entries)
+        {
+            if (backends(server.Backend) && (!kept.TryGetValue(server, out var now) || (now.Host, now.Port) != (known.Host, known.Port)))
+                _entries.TryRemove(server, out _);
+        }
+    }
+
+    private sealed record Entry(string Host, int Port, T Value);
+}

@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Health;
+
+/// <summary>
+/// Derives changes in probe assignments and peer results from each cluster snapshot. For a check that all nodes run, peer results matter
+/// only until this node has its own.
+/// </summary>
+internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
+{
+    private readonly string _self = settings.Node.Name;
+    private readonly Dictionary<ServerName, ProbeAssignment> _sent = [];
+    private readonly Dictionary<ServerName, ImmutableArray<string>> _probers = [];
+    private readonly HashSet<ServerName> _withLocalResult = [];
+    private ImmutableArray<CheckedServer> _servers = ServersOf(settings);
+    private ImmutableArray<CheckedServer>? _undecided;     // null: must be recomputed
+    private ImmutableArray<string> _nodes = [];
+
+    /// <summary>Applies new settings.</summary>
+    /// <param name="changed">The backends whose checks restart.</param>
+    public void Replace(ServiceSettings next, ImmutableHashSet<string> changed)
+    {
+        _servers = ServersOf(next);
+        _undecided = null;
+        _withLocalResult.RemoveWhere(server => changed.Contains(server.Backend));
+        foreach (var server in _sent.Keys.Where(server => changed.Contains(server.Backend)))
+            _sent.Remove(server);
+        _probers.Clear();
+    }
+
+    /// <summary>Records that a server has a result, if this node's own probe produced it.</summary>
+    public void RecordResult(ServerName server, HealthMessages.ServerChecked result)
+    {
+        if (result.Last.Code != ProbeCode.Unknown && _withLocalResult.Add(server))
+            _undecided = null;
+    }
+
+    /// <summary>Returns the assignments that changed, by server.</summary>
+    public IEnumerable<(ServerName Server, ProbeAssignment Duty)> Changes(ClusterSnapshot snapshot)
+    {
+        // An unreachable node is assigned no probes on behalf of others.
+        ImmutableArray<string> nodes = [.. snapshot.View.Nodes.Values.Where(node => node.IsUp && node.Reachable).Select(node => node.Name)];
+        if (!nodes.SequenceEqual(_nodes))
+        {
+            _nodes = nodes;
+            _probers.Clear();
+        }
+
+        // As at startup: there are no peers to rely on, and every check still has its initial assignment.
+        if (_sent.Count == 0 && nodes.All(node => node == _self))
+            yield break;
+
+        // Cached, because all nodes probe most servers of a large site and snapshots arrive several times a second.
+        var undecided = _undecided ??= [.. _servers.Where(server => server.ProbedBy > 0 || !_withLocalResult.Contains(server.Name))];
+        foreach (var (name, address, probedBy) in undecided)
+        {
+            var assignment = AssignmentOf(snapshot, name, address, probedBy);
+            if (_sent.GetValueOrDefault(name, ProbeAssignment.Initial) != assignment)
+            {
+                _sent[name] = assignment;
+                yield return (name, assignment);
+            }
+        }
+    }
+
+    private ProbeAssignment AssignmentOf(ClusterSnapshot snapshot, ServerName server, string address, int count)
+    {
+        if (!_probers.TryGetValue(server, out var probers))
+            _probers[server] = probers = SharedProbing.Probers(server, _nodes, count);
+
+        // A node that is not yet a member has no peers to rely on.
+        var isAssigned = count == 0 || !_nodes.Contains(_self) || probers.Contains(_self);
+        return new ProbeAssignment(isAssigned, SharedProbing.PeerHealthOf(snapshot, _self, server, address, probers));
+    }
+
+    private static ImmutableArray<CheckedServer> ServersOf(ServiceSettings settings) =>
+    [
+        .. from backend in settings.Backends
+           from server in backend.Servers
+           let check = backend.CheckOf(server)
+           where check is not null
+           select new CheckedServer(new ServerName(backend.Name, server.Name), server.Address, check.ProbedBy),
+    ];
+
+    private sealed record CheckedServer(ServerName Name, string Address, int ProbedBy);
+}

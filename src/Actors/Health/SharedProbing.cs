@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using System.Text;
+using HaActors.Actors.Cluster;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy;
+
+namespace HaActors.Actors.Health;
+
+/// <summary>Selects the nodes that probe a server, and the result that the other nodes take from their reports. Pure.</summary>
+public static class SharedProbing
+{
+    /// <summary>
+    /// Returns the nodes that probe a server, by rendezvous hashing of node and server. Every node computes the same set, and a membership
+    /// change alters it minimally.
+    /// </summary>
+    /// <param name="count">The number of nodes; 0 for all.</param>
+    public static ImmutableArray<string> Probers(ServerName server, IEnumerable<string> nodes, int count) => count == 0
+        ? [.. nodes]
+        : [.. nodes.OrderByDescending(node => Score(node, server)).ThenBy(node => node, StringComparer.Ordinal).Take(count)];
+
+    /// <summary>
+    /// Returns the probers' result for a server, or null if none has a current result of its own. One successful prober is enough: a node
+    /// that relies on it verifies separately that it can reach the server.
+    /// </summary>
+    /// <param name="address">
+    /// The server's address in this node's settings. Results for another address, from a node that is a reload behind or ahead, are
+    /// ignored.
+    /// </param>
+    /// <param name="probers">The nodes whose results count. This node is skipped.</param>
+    public static PeerCheckResult? PeerHealthOf(ClusterSnapshot snapshot, string self, ServerName server, string address, IEnumerable<string> probers)
+    {
+        PeerCheckResult? best = null;
+        foreach (var node in probers.Where(node => node != self && snapshot.HasCurrentReport(node)))
+        {
+            var health = snapshot.Health.Of(node, server.Backend, server.Server);
+            // A node that reports no probe code is itself relying on peers.
+            if (health is null || (health.Address ?? address) != address || health.Check == nameof(ProbeCode.Unknown)
+                || DisplayText.ParseHealthState(health.State) is not { } state || state == HealthState.Starting)
+            {
+                continue;
+            }
+
+            if (state.IsUsable())
+                return new PeerCheckResult(state, node, $"{health.Check} {health.Detail}".TrimEnd());
+
+            best ??= new PeerCheckResult(state, node, $"{health.Check} {health.Detail}".TrimEnd());
+        }
+
+        return best;
+    }
+
+    // FNV-1a with the SplitMix64 finalizer. Unlike string.GetHashCode, it is the same on every machine and in every release.
+    private static ulong Score(string node, ServerName server)
+    {
+        var hash = StableHash.Fnv(Encoding.UTF8.GetBytes($"{node}\0{server.Backend}/{server.Server}"));
+        hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9UL;
+        hash = (hash ^ (hash >> 27)) * 0x94d049bb133111ebUL;
+        return hash ^ (hash >> 31);
+    }
+}
+
+/// <summary>Another node's check result for a server.</summary>
+/// <param name="Check">The code and detail of its last probe.</param>
+public sealed record PeerCheckResult(HealthState State, string Node, string Check);

@@ -1,0 +1,31 @@
+namespace HaActors.Actors.Traffic;
+
+/// <summary>
+/// Throttles the logging of frequent failures, such as those of server connections. The first failure and any new cause pass immediately;
+/// the same cause passes again once a minute.
+/// </summary>
+public sealed class FaultLogThrottle(TimeProvider time)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, (long Count, string Cause, long At)> _reported = [];
+
+    /// <summary>Returns true, and records the reading, if it should be reported.</summary>
+    /// <param name="count">The total number of failures.</param>
+    /// <param name="cause">The cause of the last failure.</param>
+    /// <param name="timestamp">The time of the reading, from <see cref="TimeProvider.GetTimestamp"/>.</param>
+    public bool TryReport(string server, long count, string cause, long timestamp)
+    {
+        if (count == 0)
+            return false;
+
+        if (_reported.TryGetValue(server, out var last)
+            && (count <= last.Count || (last.Cause == cause && time.GetElapsedTime(last.At, timestamp) < Interval)))
+        {
+            return false;
+        }
+
+        _reported[server] = (count, cause, timestamp);
+        return true;
+    }
+}

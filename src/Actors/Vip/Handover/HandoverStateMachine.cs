@@ -1,0 +1,287 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Messages;
+using static HaActors.Actors.Vip.Handover.HandoverEffect;
+using static HaActors.Actors.Vip.Handover.HandoverEvent;
+
+namespace HaActors.Actors.Vip.Handover;
+
+/// <summary>
+/// The planned move of a VIP, as one pure function of state and event. Every preparation ends in <see cref="Proceed"/>. The new owner may
+/// preempt only an owner that has replied. Connections break only if one of the two systems cannot keep them.
+/// <code>
+/// new owner:  TakeRequested -> SendRequest | OwnerReplied -> Redirect | Routed -> Proceed | BecameMaster -> BroadcastTaken
+/// owner:      HandoverRequested -> Keep | Kept -> SendReply | LeftMaster -> Count
+///             Counted(0) or DrainTimedOut -> StopKeeping, BroadcastKeepingEnded
+/// both:       PreviousOwnerDone -> Redirect to the next, or StopRedirect
+/// </code>
+/// </summary>
+public static class HandoverStateMachine
+{
+    /// <summary>Returns the next state and the effects to perform.</summary>
+    public static (HandoverState State, ImmutableArray<HandoverEffect> Effects) Step(HandoverState s, HandoverEvent e) => e switch
+    {
+        TakeRequested take => OnTakeRequested(s, take),
+        OwnerReplied answer => OnOwnerReplied(s, answer),
+        NotOwner reply => OnNotOwner(s, reply),
+        Routed routed => OnRouted(s, routed),
+        ReplyOverdue overdue => OnReplyOverdue(s, overdue),
+        TakingTimedOut timeout => OnTakingTimedOut(s, timeout),
+        BecameMaster became => OnBecameMaster(s, became),
+        LeftMaster => OnLeftMaster(s),
+        HandoverRequested asked => OnHandoverRequested(s, asked),
+        Kept kept => OnKept(s, kept),
+        KeepingTimedOut timeout => OnKeepingTimedOut(s, timeout),
+        Counted counted => OnCounted(s, counted),
+        DrainTimedOut timeout => OnDrainTimedOut(s, timeout),
+        PreviousOwnerDone gone => OnPreviousOwnerDone(s, gone),
+        NodeLost lost => OnNodeLost(s, lost),
+        Resumed => (s, Resume(s)),
+        Abandoned => Abandon(s),
+        _ => (s, []),
+    };
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnTakeRequested(HandoverState s, TakeRequested e)
+    {
+        if (s.IsMaster || e.Owner is null)
+            return (s, [new Proceed(e.IsOffer ? e.Owner : null, IsAgreed: false)]);
+
+        if (s.Taking is { } taking && taking.Owner == e.Owner)
+        {
+            // A preparation that is ready serves both the plan and the offer.
+            return taking.Step == TakingStep.Ready
+                ? (s, [new Proceed(e.IsOffer ? e.Owner : null)])
+                : (s with { Taking = taking with { IsOffer = taking.IsOffer || e.IsOffer } }, []);
+        }
+
+        var attempt = s.Attempts + 1;
+        return (
+            s with { Attempts = attempt, Taking = new Taking(attempt, e.Owner, TakingStep.Asked, e.IsOffer, null) },
+            [new SendRequest(e.Owner, attempt), new StartTimer(new ReplyOverdue(attempt)), new StartTimer(new TakingTimedOut(attempt))]);
+    }
+
+    // The request may have been lost, as is every message that arrives while its receiver reloads.
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnReplyOverdue(HandoverState s, ReplyOverdue e) =>
+        s.Taking is { Step: TakingStep.Asked } taking && taking.Attempt == e.Attempt
+            ? (s, [new SendRequest(taking.Owner, e.Attempt), new StartTimer(e)])
+            : (s, []);
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnOwnerReplied(HandoverState s, OwnerReplied e)
+    {
+        if (e is { Attempt: HandoverMessages.HandOverReady.Unsolicited, Route: { } outside } && s is { IsMaster: false, Taking: null })
+            return (s with { Route = outside }, [new Redirect(e.Attempt, outside, IsOwner: false)]);
+
+        if (s.Taking is not { Step: TakingStep.Asked } taking || taking.Attempt != e.Attempt)
+            return (s, []);
+
+        return e.Route is null
+            ? (s with { Taking = null }, [ProceedFor(taking)])
+            : (
+                s with { Taking = taking with { Step = TakingStep.Routing, PreviousRoute = s.Route }, Route = e.Route },
+                [new Redirect(e.Attempt, e.Route, s.IsMaster)]);
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnNotOwner(HandoverState s, NotOwner e) =>
+        s.Taking is { Step: TakingStep.Asked } taking && taking.Attempt == e.Attempt
+            ? (s with { Taking = null }, [ProceedFor(taking, isAgreed: false)])
+            : (s, []);
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnRouted(HandoverState s, Routed e)
+    {
+        if (s.Taking is not { Step: TakingStep.Routing } taking || taking.Attempt != e.Attempt)
+            return (s, []);
+
+        return e.Done
+            ? (s with { Taking = taking with { Step = TakingStep.Ready } }, [new StartTimer(new TakingTimedOut(e.Attempt)), ProceedFor(taking)])
+            : (s with { Taking = null, Route = null }, [ProceedFor(taking)]);
+    }
+
+    /// <summary>
+    /// Before the move is ready, the owner keeps the address. After that, the timeout means that the address did not arrive, so the
+    /// redirect is undone.
+    /// </summary>
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnTakingTimedOut(HandoverState s, TakingTimedOut e)
+    {
+        if (s.Taking is not { } taking || taking.Attempt != e.Attempt)
+            return (s, []);
+
+        return taking.Step switch
+        {
+            TakingStep.Asked => (
+                s with { Taking = null },
+                [new Log($"{taking.Owner} did not reply to the handover request and keeps the address"), ProceedFor(taking, isAgreed: false)]),
+            TakingStep.Routing => (s with { Taking = null, Route = null }, [new StopRedirect(), ProceedFor(taking, isAgreed: false)]),
+            _ => Undo(s),
+        };
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) Undo(HandoverState s) =>
+        s.Taking?.PreviousRoute is { } former
+            ? (s with { Taking = null, Route = former }, [new Redirect(0, former, s.IsMaster)])
+            : (s with { Taking = null, Route = null }, [new StopRedirect()]);
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnBecameMaster(HandoverState s, BecameMaster e)
+    {
+        var effects = ImmutableArray.CreateBuilder<HandoverEffect>();
+        var next = s with { IsMaster = true, Keeping = null, Taking = null };
+        if (s.Keeping is { IsDraining: true } keeping && e.OwnerDied)
+        {
+            // The other node may only have stalled and may retake the address shortly. It would then still forward unknown connections
+            // here.
+            next = next with { Keeping = keeping with { IsDraining = false, IsStandIn = true } };
+        }
+        else if (s.Keeping is not null)
+        {
+            // The interface has the address again, so the kernel state for kept connections is not needed.
+            effects.Add(new StopKeeping(Abort: false));
+        }
+
+        if (s.Taking is { } taking)
+        {
+            if (e.OwnerDied && taking.Step != TakingStep.Asked)
+            {
+                var undone = Undo(s with { IsMaster = true });
+                next = undone.State with { Keeping = next.Keeping };
+                effects.AddRange(undone.Effects);
+            }
+
+            if (taking.Step != TakingStep.Ready)
+                effects.Add(ProceedFor(taking));
+        }
+
+        effects.Add(new BroadcastTaken(s.Taking is { Step: TakingStep.Ready } ready ? ready.PreviousRoute : next.Route));
+        return (next, effects.ToImmutable());
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnLeftMaster(HandoverState s)
+    {
+        if (!s.IsMaster)
+            return (s, []);
+
+        var next = s with { IsMaster = false };
+        if (s.Keeping is { } keeping)
+        {
+            ImmutableArray<HandoverEffect> effects = [new StartTimer(new DrainTimedOut(keeping.Attempt)), new Count(keeping.Attempt)];
+            return (
+                next with { Keeping = keeping with { IsDraining = true, IsStandIn = false, Remaining = -1 } },
+                keeping.IsStandIn ? [new Keep(keeping.Attempt), .. effects] : effects);
+        }
+
+        // No node forwards packets here, so there is nothing left to redirect.
+        return s.Route is null ? (next, []) : (next with { Route = null }, [new StopRedirect()]);
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnHandoverRequested(HandoverState s, HandoverRequested e)
+    {
+        if (!s.IsMaster)
+            return (s, [new SendReply(e.NewOwner, e.Attempt, null)]);
+
+        if (s.Keeping is { } keeping && keeping.Attempt == e.Attempt && keeping.NewOwner == e.NewOwner)
+            return (s, keeping.Route is null ? [] : ReplyFor(keeping));
+
+        return (s with { Keeping = new Keeping(e.Attempt, e.NewOwner, null, false, -1) }, [new Keep(e.Attempt)]);
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnKept(HandoverState s, Kept e)
+    {
+        if (s.Keeping is not { } keeping || keeping.Attempt != e.Attempt)
+            return (s, []);
+
+        var kept = keeping with { Route = e.Route };
+        return e.Route is null
+            ? (s with { Keeping = null }, [new SendReply(keeping.NewOwner, e.Attempt, null)])
+            : (s with { Keeping = kept }, ReplyFor(kept));
+    }
+
+    private static ImmutableArray<HandoverEffect> ReplyFor(Keeping keeping) =>
+        [new SendReply(keeping.NewOwner, keeping.Attempt, keeping.Route), new StartTimer(new KeepingTimedOut(keeping.Attempt))];
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnKeepingTimedOut(HandoverState s, KeepingTimedOut e) =>
+        s.Keeping is { IsDraining: false, IsStandIn: false } keeping && keeping.Attempt == e.Attempt
+            ? (s with { Keeping = null }, [new Log($"{keeping.NewOwner} did not take it in time"), new StopKeeping(Abort: false)])
+            : (s, []);
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnCounted(HandoverState s, Counted e)
+    {
+        if (s.Keeping is not { IsDraining: true } keeping || keeping.Attempt != e.Attempt)
+            return (s, []);
+
+        if (e.Remaining == 0 && keeping.Remaining >= 0)
+            return EndKeeping(s, abort: false, "no connection is left here");
+
+        // The first count may precede the last handshake, so a second count must confirm it.
+        var next = s with { Keeping = keeping with { Remaining = e.Remaining } };
+        return keeping.Remaining < 0 && e.Remaining > 0
+            ? (next, [new Log($"{e.Remaining} connections stay here until they end; {keeping.NewOwner} has the address"), new Count(e.Attempt)])
+            : (next, [new Count(e.Attempt)]);
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnDrainTimedOut(HandoverState s, DrainTimedOut e) => s.Keeping switch
+    {
+        { IsDraining: true } keeping when keeping.Attempt == e.Attempt =>
+            EndKeeping(s, abort: true, $"the time for its connections is over; {Math.Max(0, keeping.Remaining)} were left"),
+        // The new owner may still hold the address on its side of a partition and forward unknown connections.
+        { IsStandIn: true } keeping when keeping.Attempt == e.Attempt => (s with { Keeping = null }, [new BroadcastKeepingEnded(s.Route), new StopKeeping(Abort: false)]),
+        _ => (s, []),
+    };
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) EndKeeping(HandoverState s, bool abort, string reason)
+    {
+        // The route belongs to a move back that is being prepared. It leads to the current owner's connections.
+        if (s.Taking is { Step: not TakingStep.Asked } taking)
+            return (s with { Keeping = null, Taking = taking with { PreviousRoute = null } }, [new Log(reason), new BroadcastKeepingEnded(taking.PreviousRoute), new StopKeeping(abort)]);
+
+        var next = s with { Keeping = null, Route = null };
+        ImmutableArray<HandoverEffect> effects = [new Log(reason), new BroadcastKeepingEnded(s.Route), new StopKeeping(abort)];
+        return (next, s.Route is null ? effects : effects.Add(new StopRedirect()));
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnPreviousOwnerDone(HandoverState s, PreviousOwnerDone e)
+    {
+        if (s.Route?.Node != e.PreviousOwner)
+            return s.Taking is { } taking && taking.PreviousRoute?.Node == e.PreviousOwner ? (s with { Taking = taking with { PreviousRoute = e.Next } }, []) : (s, []);
+
+        return e.Next is null
+            ? (s with { Route = null }, [new StopRedirect()])
+            : (s with { Route = e.Next }, [new Redirect(0, e.Next, s.IsMaster)]);
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnNodeLost(HandoverState s, NodeLost e)
+    {
+        var (next, effects) = OnPreviousOwnerDone(s, new PreviousOwnerDone(e.Node, null));
+        if (next.Taking is { Step: not TakingStep.Ready } taking && taking.Owner == e.Node)
+            (next, effects) = (next with { Taking = null }, effects.Add(ProceedFor(taking, isAgreed: false)));
+
+        // The intended new owner is gone. If it had already taken the VIP, keeping ends with the connections instead.
+        return next.Keeping is { IsDraining: false } keeping && keeping.NewOwner == e.Node
+            ? (next with { Keeping = null }, effects.Add(new StopKeeping(Abort: false)))
+            : (next, effects);
+    }
+
+    /// <summary>Repeats the pending operations with the same attempt number. A repeated request gets the same reply.</summary>
+    private static ImmutableArray<HandoverEffect> Resume(HandoverState s)
+    {
+        HandoverEffect? taking = s.Taking switch
+        {
+            { Step: TakingStep.Asked } asked => new SendRequest(asked.Owner, asked.Attempt),
+            { Step: TakingStep.Routing } routing => new Redirect(routing.Attempt, s.Route!, s.IsMaster),
+            _ => null,
+        };
+        HandoverEffect? keeping = s.Keeping switch
+        {
+            { IsDraining: true } draining => new Count(draining.Attempt),
+            { } prepared => new Keep(prepared.Attempt),
+            _ => null,
+        };
+        return [.. new[] { taking, keeping }.OfType<HandoverEffect>()];
+    }
+
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) Abandon(HandoverState s)
+    {
+        var (next, effects) = s.Keeping is { } keeping
+            ? EndKeeping(s, keeping.IsDraining, "its addresses are no longer in the configuration; connections that were left here end")
+            : (s, []);
+        return next.Route is null ? (next, effects) : (next with { Route = null }, effects.Add(new StopRedirect()));
+    }
+
+    private static Proceed ProceedFor(Taking taking, bool isAgreed = true) => new(taking.IsOffer ? taking.Owner : null, isAgreed);
+}

@@ -1,0 +1,116 @@
+using System.Collections.Immutable;
+using HaActors.Net.Handover;
+
+namespace HaActors.Actors.Vip.Spread;
+
+/// <summary>How far a peer has caught up with the slot table, as known to this node.</summary>
+public enum PeerSyncState
+{
+    /// <summary>The peer uses the current table.</summary>
+    Informed,
+
+    /// <summary>The peer uses the previous table, so it knows which nodes have the connections of slots that it has not held.</summary>
+    Prepared,
+
+    /// <summary>The peer is serving; nothing more is known.</summary>
+    Present,
+
+    /// <summary>The peer has just fallen silent and may still have its connections.</summary>
+    Doubtful,
+
+    /// <summary>The peer's process has ended.</summary>
+    Gone,
+}
+
+/// <summary>
+/// One node's handling of each slot of a spread VIP across table changes. A node serves a new slot immediately and forwards packets of
+/// unknown connections to the previous holder, which forwards them to the one before. Other nodes keep sending to the old holder until the
+/// new one knows its assignment. If the old holder fails, any node that has not held the slot replaces it immediately, because it would
+/// forward to the failed node in any case. Immutable. Arrays hold a node name per slot; empty means none.
+/// </summary>
+/// <param name="Self">This node.</param>
+/// <param name="Targets">The node that this node currently forwards packets to.</param>
+/// <param name="Fallbacks">The node that gets packets of connections unknown to this node.</param>
+/// <param name="Holders">The distinct holders of each slot, the current one first. Identical on all nodes that were present.</param>
+public sealed record SlotAssignment(string Self, ImmutableArray<string> Targets, ImmutableArray<string> Fallbacks, ImmutableArray<ImmutableArray<string>> Holders)
+{
+    private static readonly ImmutableArray<string> Unassigned = [.. Enumerable.Repeat("", SlotRouting.Count)];
+
+    /// <summary>Creates the assignment of a node that has just joined.</summary>
+    /// <param name="tables">The peers' tables, the current one last.</param>
+    /// <param name="hasRules">Whether a node has installed its rules, so that it forwards unknown connections.</param>
+    public static SlotAssignment Create(string self, ImmutableArray<ImmutableArray<string>> tables, Func<string, bool> hasRules)
+    {
+        var withRules = tables.SelectMany(table => table).Distinct().Where(node => node != self && hasRules(node)).ToHashSet();
+        ImmutableArray<ImmutableArray<string>> holders =
+            [.. Enumerable.Range(0, SlotRouting.Count).Select(slot => tables.Reverse().Select(table => table[slot]).Distinct().ToImmutableArray())];
+        return new SlotAssignment(self, [.. holders.Select(history => history.FirstOrDefault(withRules.Contains, history[^1]))], Unassigned, holders);
+    }
+
+    /// <summary>
+    /// How often this node has received slots from live nodes; see <see cref="SlotRouting.Generation"/>. A dead node has no connections that
+    /// could be confused.
+    /// </summary>
+    public int Generation { get; init; }
+
+    /// <summary>Whether the current holders match the table.</summary>
+    public bool Matches(ImmutableArray<string> table) => Holders.Select(history => history[0]).SequenceEqual(table);
+
+    /// <summary>Applies a new table, or the failure of another node.</summary>
+    /// <param name="syncStateOf">Returns the state of a peer.</param>
+    public SlotAssignment Assign(ImmutableArray<string> table, Func<string, PeerSyncState> syncStateOf)
+    {
+        var known = new Dictionary<string, PeerSyncState> { [Self] = PeerSyncState.Informed, [""] = PeerSyncState.Gone };
+        var (targets, fallbacks, holders) = (Targets.ToBuilder(), Fallbacks.ToBuilder(), Holders.ToBuilder());
+        var isGiven = false;
+        for (var slot = 0; slot < table.Length; slot++)
+        {
+            var now = table[slot];
+            // A node that treats all packets of a slot as its own would reset the connections of a node that was only late.
+            if (Of(now) == PeerSyncState.Informed || Of(targets[slot]) == PeerSyncState.Gone
+                || (Of(targets[slot]) == PeerSyncState.Doubtful && Of(now) == PeerSyncState.Prepared && !Holders[slot].Contains(now)))
+            {
+                targets[slot] = now;
+            }
+
+            isGiven |= now == Self && Holders[slot][0] != Self && Of(Holders[slot][0]) is not (PeerSyncState.Gone or PeerSyncState.Doubtful);
+            holders[slot] = [now, .. Holders[slot].Where(node => node != now && Of(node) != PeerSyncState.Gone)];
+            if (now == Self || !holders[slot].Contains(Self) || Of(fallbacks[slot]) == PeerSyncState.Gone)
+                fallbacks[slot] = FallbackOf(holders[slot]);
+        }
+
+        return this with
+        {
+            Targets = targets.MoveToImmutable(),
+            Fallbacks = fallbacks.MoveToImmutable(),
+            Holders = holders.MoveToImmutable(),
+            Generation = isGiven ? Generation + 1 : Generation,
+        };
+
+        PeerSyncState Of(string node) => known.TryGetValue(node, out var syncState) ? syncState : known[node] = syncStateOf(node);
+    }
+
+    /// <summary>
+    /// Returns, by slot, the node to forward to immediately if the node in <see cref="Targets"/> falls silent. The same node means that the
+    /// decision is deferred.
+    /// </summary>
+    /// <param name="next">The node that would get each slot without its holder.</param>
+    /// <param name="informed">The nodes that use the current table.</param>
+    public ImmutableArray<string> SuccessorsAmong(ImmutableArray<string> next, IReadOnlySet<string> informed) =>
+        [.. next.Select((successor, slot) => Targets[slot] == Holders[slot][0] && (successor == Self || (informed.Contains(successor) && !Holders[slot].Contains(successor))) ? successor : Targets[slot])];
+
+    /// <summary>Switches every slot to its current holder, once all nodes have had time to apply the table.</summary>
+    public SlotAssignment Settle() => this with { Targets = [.. Holders.Select(history => history[0])], Fallbacks = [.. Holders.Select(FallbackOf)] };
+
+    /// <summary>Drops the previous holders, once connections from before the last change have had time to drain.</summary>
+    public SlotAssignment DropHistory()
+    {
+        var holders = Holders.Select(history => ImmutableArray.Create(history[0])).ToImmutableArray();
+        return this with { Fallbacks = [.. holders.Select(FallbackOf)], Holders = holders };
+    }
+
+    /// <summary>
+    /// Returns the node for unknown connections: the holder before this node, or the current holder if this node never held the slot.
+    /// </summary>
+    private string FallbackOf(ImmutableArray<string> history) => history.IndexOf(Self) + 1 is var next && next < history.Length ? history[next] : "";
+}

@@ -1,0 +1,52 @@
+using System.Net;
+using HaActors.Actors.Cluster;
+using HaActors.Net.Handover;
+using HaActors.Net.Redundancy;
+
+namespace HaActors.Actors.Vip.Spread;
+
+/// <summary>
+/// Tracks whether other nodes still have their connections and can accept new ones. Heartbeats decide, because they come from the process
+/// and do not need the cluster. A silent process whose cluster connection is open has stalled; one whose connection has closed has ended.
+/// </summary>
+internal sealed class SpreadLiveness(TimeProvider time, TimeSpan stallTimeout)
+{
+    private readonly Dictionary<IPAddress, (PeerPhase Phase, long Since)> _phases = [];
+    private readonly Dictionary<string, long> _closedAt = [];
+
+    public void Update(NodeLiveness life)
+    {
+        foreach (var address in life.Addresses)
+        {
+            if (!_phases.TryGetValue(address, out var known) || known.Phase != life.Phase)
+                _phases[address] = (life.Phase, time.GetTimestamp());
+        }
+    }
+
+    /// <summary>The cluster connection to a node has closed.</summary>
+    public void OnConnectionClosed(string node) => _closedAt[node] = time.GetTimestamp();
+
+    /// <summary>True if the node may still have its connections.</summary>
+    public bool IsAlive(string node, Neighbour? at, ClusterSnapshot snapshot)
+    {
+        var member = snapshot.View.Nodes.GetValueOrDefault(node);
+        var isConnected = member is not null
+            && (!_closedAt.TryGetValue(node, out var closed) || snapshot.ReceivedAt.GetValueOrDefault(node) > closed);
+        return StateOf(at)?.Phase switch
+        {
+            PeerPhase.Beating => true,
+            PeerPhase.Dead or PeerPhase.Gone => false,
+            PeerPhase.Stalled => isConnected,
+            _ => isConnected && member!.Reachable,
+        };
+    }
+
+    /// <summary>True if the node's process has stalled for so long that new clients must go elsewhere.</summary>
+    public bool HasStalled(Neighbour? at) => StateOf(at) is (PeerPhase.Stalled, var since) && time.GetElapsedTime(since) >= stallTimeout;
+
+    private (PeerPhase Phase, long Since)? StateOf(Neighbour? at) =>
+        (at?.Address is { } address && _phases.TryGetValue(address, out var state))
+        || (at?.LinkLocal is { } local && _phases.TryGetValue(local, out state))
+            ? state
+            : null;
+}

@@ -1,0 +1,33 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Vip;
+
+/// <summary>
+/// Decides whether a node is ready to take a VIP that the plan assigns to it. A node that was cut off can be planned for before its checks
+/// have determined which servers it reaches.
+/// </summary>
+internal static class TakeoverReadiness
+{
+    /// <summary>Makes the node wait to take a VIP until it can serve it as well as the current owner.</summary>
+    public static VipMessages.SetPreference DeferUntilReady(VipSettings vip, VipMessages.SetPreference preference, bool isMaster, ServiceSettings settings, ClusterSnapshot? snapshot) =>
+        preference.UntilPrepared is not null && !isMaster && snapshot is not null
+        && FindUnreadyBackend(vip, settings, snapshot) is { } unready
+            ? preference with { MustWait = true, Cause = $"{preference.Cause}; waits until a check of {unready} passes here" }
+            : preference;
+
+    /// <summary>Returns a required backend that the VIP's owner can use but this node cannot or has not confirmed, or null.</summary>
+    public static string? FindUnreadyBackend(VipSettings vip, ServiceSettings settings, ClusterSnapshot snapshot)
+    {
+        var unready = vip.Requires.FirstOrDefault(backend => !Serves(settings.Node.Name, backend));
+        return unready is not null
+            && snapshot.Owners().GetValueOrDefault(vip.Name) is { } owner && owner != settings.Node.Name && !snapshot.IsWithdrawn(owner)
+            && vip.Requires.All(backend => Serves(owner, backend)) ? unready : null;
+
+        // True if at least one server passed its last check.
+        bool Serves(string node, string backend) => settings.Backends.First(each => each.Name == backend).Servers
+            .Any(server => snapshot.Health.Of(node, backend, server.Name)?.State == DisplayText.Of(HealthState.Up));
+    }
+}

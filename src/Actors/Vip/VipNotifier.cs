@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+using HaActors.Net.Redundancy;
+
+namespace HaActors.Actors.Vip;
+
+/// <summary>
+/// Runs the notify programs for this node's VIPs, with keepalived's state names. One per process. It remembers the last notified state, so
+/// a reload neither repeats nor loses a change. Thread-safe.
+/// </summary>
+public sealed class VipNotifier
+{
+    private const string Stopped = "STOP";
+
+    private readonly ConcurrentDictionary<string, string> _lastNotified = [];
+
+    /// <summary>Notifies the stop of a VIP that no longer has an actor to receive the transition.</summary>
+    public void NotifyStopped(NotifyQueues queues, string node, VipSettings vip, string cause) =>
+        Notify(queues, node, vip, new VipMessages.VipStateChanged(vip.Name, VipState.Initialize, 0, default, $"closed: {cause}") { Trigger = TransitionCause.Shutdown });
+
+    /// <summary>
+    /// Runs the programs for a state unless it was already notified. A VIP that never ran on this node gets no stop notification.
+    /// </summary>
+    /// <param name="node">This node's name.</param>
+    public void Notify(NotifyQueues queues, string node, VipSettings vip, VipMessages.VipStateChanged changed)
+    {
+        var (key, state, command) = changed switch
+        {
+            { State: VipState.Master } => ("notify-master", "MASTER", vip.Notify.Master),
+            { State: VipState.Backup } => ("notify-backup", "BACKUP", vip.Notify.Backup),
+            { IsShutDown: true } => ("notify-stop", Stopped, vip.Notify.Stop),
+            _ => ("notify-fault", "FAULT", vip.Notify.Fault),
+        };
+        if (_lastNotified.GetValueOrDefault(vip.Name, Stopped) == state)
+            return;
+
+        _lastNotified[vip.Name] = state;
+        ImmutableArray<string> environment =
+        [
+            $"HA_NODE={node}", $"HA_VIP={vip.Name}", $"HA_ADDRESSES={string.Join(' ', vip.Addresses)}", $"HA_INTERFACE={vip.Interface}",
+            $"HA_STATE={state}", $"HA_PRIORITY={changed.Priority}", $"HA_CAUSE={changed.Cause}",
+        ];
+        queues.Run(vip.Name, key, command, environment, vip.Notify.Timeout, vip.Notify.User);
+        if (vip.Notify.Any.IsEmpty)
+            return;
+        queues.Run(
+            vip.Name, "notify", [.. vip.Notify.Any, "INSTANCE", vip.Name, state, changed.Priority.ToString()], environment, vip.Notify.Timeout, vip.Notify.User);
+    }
+}

@@ -1,0 +1,133 @@
+using System.Collections.Immutable;
+using System.Text;
+
+namespace HaActors.Host.Import.Keepalived;
+
+/// <summary>
+/// Parses a keepalived file (keepalived.conf(5)): one statement per line, blocks in braces, and comments that start at any unquoted
+/// <c>!</c> or <c>#</c>. A missing brace after a block keyword is assumed, with a warning.
+/// </summary>
+internal sealed class KeepalivedParser
+{
+    private static readonly string[] BlockKeywords =
+    [
+        "global_defs", "static_ipaddress", "static_routes", "vrrp_script", "vrrp_instance", "vrrp_sync_group", "vrrp_track_process", "vrrp_track_file",
+        "track_file", "virtual_server", "virtual_server_group", "real_server", "virtual_ipaddress", "virtual_ipaddress_excluded", "track_interface",
+        "track_script", "track_process", "authentication", "unicast_peer", "notification_email", "TCP_CHECK", "HTTP_GET", "SSL_GET", "SMTP_CHECK",
+        "MISC_CHECK", "DNS_CHECK", "PING_CHECK", "UDP_CHECK",
+    ];
+
+    private readonly List<Statement> _tokens = [];
+    private readonly ImportWarnings _warnings;
+    private int _position;
+
+    private KeepalivedParser(ImportWarnings warnings) => _warnings = warnings;
+
+    public static ImmutableArray<KeepalivedBlock> Read(IEnumerable<KeepalivedLine> lines, ImportWarnings warnings)
+    {
+        var reader = new KeepalivedParser(warnings);
+        foreach (var (file, number, text) in lines)
+            reader.Tokenize(file, number, text);
+        var blocks = ImmutableArray.CreateBuilder<KeepalivedBlock>();
+        while (reader._position < reader._tokens.Count)
+        {
+            blocks.AddRange(reader.ParseBlocks());
+            if (reader._position < reader._tokens.Count)
+                warnings.Add(reader._tokens[reader._position++], "} without a block that it could close");
+        }
+
+        return blocks.ToImmutable();
+    }
+
+    /// <summary>Parses statements up to a closing brace or the end of the file.</summary>
+    private ImmutableArray<KeepalivedBlock> ParseBlocks()
+    {
+        var blocks = ImmutableArray.CreateBuilder<KeepalivedBlock>();
+        for (; _position < _tokens.Count && _tokens[_position].Keyword != "}";)
+        {
+            var head = _tokens[_position++];
+            var opens = _position < _tokens.Count && _tokens[_position].Keyword == "{";
+            if (opens)
+            {
+                _position++;
+            }
+            else if (BlockKeywords.Contains(head.Keyword) && _position < _tokens.Count && !(head.Keyword == "track_file" && head.Words.Length > 1))
+            {
+                _warnings.Add(head, $"{head}: the {{ behind it is missing; read as if it were there");
+            }
+            else
+            {
+                blocks.Add(new KeepalivedBlock(head, []));
+                continue;
+            }
+
+            blocks.Add(new KeepalivedBlock(head, ParseBlocks()));
+            if (_position < _tokens.Count)
+                _position++;
+            else
+                _warnings.Add(head, $"{head}: the }} that closes it is missing");
+        }
+
+        return blocks.ToImmutable();
+    }
+
+    private void Tokenize(string file, int number, string line)
+    {
+        var words = ImmutableArray.CreateBuilder<string>();
+        var word = new StringBuilder();
+        bool inWord = false, quoted = false;
+        for (var i = 0; i < line.Length; i++)
+        {
+            var c = line[i];
+            if (c == '"')
+            {
+                quoted = !quoted;
+                inWord = true;
+            }
+            else if (!quoted && c == '\\' && i + 1 < line.Length && line[i + 1] is '!' or '#')
+            {
+                word.Append(line[++i]);
+                inWord = true;
+            }
+            else if (!quoted && c is '!' or '#')
+            {
+                // As in decomment() in keepalived's parser.c. The rest may be part of a password, so it is dropped here too.
+                if (inWord)
+                    _warnings.Add(new Statement(file, number, [c.ToString()]), $"{(words.Count > 0 ? words[0] : word)}: {c} begins a comment here, as for keepalived; behind a backslash or in quotes it does not");
+                break;
+            }
+            else if (!quoted && c is ' ' or '\t' or '{' or '}')
+            {
+                EndWord();
+                if (c is '{' or '}')
+                {
+                    Flush();
+                    _tokens.Add(new Statement(file, number, [c.ToString()]));
+                }
+            }
+            else
+            {
+                word.Append(c);
+                inWord = true;
+            }
+        }
+
+        EndWord();
+        Flush();
+
+        void EndWord()
+        {
+            if (inWord)
+                words.Add(word.ToString());
+            word.Clear();
+            inWord = false;
+        }
+
+        void Flush()
+        {
+            if (words.Count > 0)
+                _tokens.Add(new Statement(file, number, words.ToImmutable()));
+            words.Clear();
+        }
+    }
+}

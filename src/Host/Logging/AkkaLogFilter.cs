@@ -1,0 +1,38 @@
+using Akka.Actor;
+using Akka.Event;
+
+namespace HaActors.Host.Logging;
+
+/// <summary>
+/// Suppresses redundant Akka log events. Akka logs up to three stack traces for each attempt to reach a node that is down, which the
+/// cluster's own events report once.
+/// </summary>
+internal static class AkkaLogFilter
+{
+    private const string Transport = "Akka.Remote.Transport.";
+
+    /// <summary>True if the event is reported elsewhere or is irrelevant.</summary>
+    public static bool IsSuppressed(LogEvent logged)
+    {
+        // The host logs its own reason for leaving.
+        if (logged.LogClass == typeof(CoordinatedShutdown) && logged.LogLevel() == LogLevel.InfoLevel)
+            return true;
+        if (logged.LogClass?.FullName is not { } source || logged.LogLevel() < LogLevel.WarningLevel)
+            return false;
+        return source.StartsWith(Transport, StringComparison.Ordinal)
+            || logged.Cause?.GetType().Name == "EndpointDisassociatedException"
+            || IsAssociationFailure(logged.Message?.ToString() ?? "")
+            || IsHeartbeatDelayWarning(logged.Message?.ToString() ?? "");
+    }
+
+    // The redundancy thread reports CPU starvation, and the cluster reports unreachable nodes. The first of these warnings also uses the
+    // wall clock, so it fires on every clock step.
+    private static bool IsHeartbeatDelayWarning(string text) =>
+        text.Contains("Scheduled sending of heartbeat was delayed", StringComparison.Ordinal)
+        || text.StartsWith("heartbeat interval is growing too large", StringComparison.Ordinal);
+
+    private static bool IsAssociationFailure(string text) =>
+        text.StartsWith("Tried to associate with unreachable", StringComparison.Ordinal)
+        || text.StartsWith("Association ", StringComparison.Ordinal)
+        || text.StartsWith("AssociationError ", StringComparison.Ordinal);
+}

@@ -1,0 +1,56 @@
+using System.Net.NetworkInformation;
+using HaActors.Host.Config;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+
+namespace HaActors.Host.Peers;
+
+/// <summary>
+/// Warns when the node's own address disappears from the machine, for example after a new DHCP lease. The VIPs keep working, but peers
+/// cannot reach the node, and neither they nor Akka can report why. One instance per process.
+/// </summary>
+/// <param name="readInterfaces">Reads the machine's current interfaces.</param>
+/// <param name="onLost">Receives the warning for the operator.</param>
+/// <param name="onRestored">Receives a message when the address is back.</param>
+internal sealed class NodeAddressMonitor(ServiceSettings settings, Func<Interfaces> readInterfaces, Action<string> onLost, Action<string> onRestored)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+
+    private int _misses;
+
+    public async Task RunAsync(Task stop)
+    {
+        while (await Task.WhenAny(stop, Task.Delay(PollInterval)) != stop)
+            Poll();
+    }
+
+    /// <summary>Tolerates one miss, because the address may be absent briefly during a network restart.</summary>
+    internal void Poll()
+    {
+        var (own, link) = (settings.Node.Address, settings.Node.Interface);
+        Interfaces now;
+        try
+        {
+            now = readInterfaces();
+        }
+        catch (Exception e) when (e is IOException or NetworkInformationException or LinuxException)
+        {
+            return;     // The query fails if no file descriptor is free.
+        }
+
+        if (now.ByName.Values.Any(addresses => addresses.Any(prefix => prefix.Address.Equals(own))))
+        {
+            if (_misses > 1)
+                onRestored($"{own}, the address of this node, is on this machine again");
+            _misses = 0;
+            return;
+        }
+
+        if (++_misses != 2)
+            return;
+        var floating = settings.Vips.SelectMany(vip => vip.Addresses).Select(prefix => prefix.Address).ToHashSet();
+        var others = now.AddressesOf(link, own.AddressFamily).Select(prefix => prefix.Address).Where(address => !floating.Contains(address)).ToList();
+        onLost($"{own}, the address of this node, is gone from {link}, which has {(others.Count == 0 ? "no other" : string.Join(" ", others))}: no other node can reach this one. "
+            + "Give it back, or restart the node with the new one, and name that in the seeds of all nodes");
+    }
+}

@@ -1,0 +1,46 @@
+using System.Net;
+
+namespace HaActors.Host.Peers;
+
+/// <summary>
+/// Tracks connections to the cluster port that have not sent a frame yet. Each address may have a few; when the total limit is reached, a
+/// new connection evicts the oldest. A real peer sends immediately, so neither one machine nor many can lock it out. Thread-safe.
+/// </summary>
+/// <typeparam name="T">A connection.</typeparam>
+internal sealed class PendingHandshakes<T>
+    where T : class
+{
+    /// <summary>A node that runs discovery on a busy machine briefly has two or three.</summary>
+    public const int MaxPerAddress = 16;
+
+    public const int MaxTotal = 128;
+
+    private readonly Lock _lock = new();
+
+    /// <summary>Oldest first.</summary>
+    private readonly List<(IPAddress Address, T Connection)> _pending = [];
+
+    /// <returns>Whether the connection is admitted, and the evicted connection, if any, which the caller must close.</returns>
+    public (bool IsIn, (IPAddress Address, T Connection)? Instead) Admit(IPAddress address, T connection)
+    {
+        lock (_lock)
+        {
+            // Evicting instead would cost far more: each new connection starts Akka and TLS work, and the client reconnects immediately.
+            if (_pending.Count(entry => entry.Address.Equals(address)) >= MaxPerAddress)
+                return (false, null);
+
+            (IPAddress, T)? oldest = _pending.Count < MaxTotal ? null : _pending[0];
+            if (oldest is not null)
+                _pending.RemoveAt(0);
+            _pending.Add((address, connection));
+            return (true, oldest);
+        }
+    }
+
+    /// <summary>Call when the connection has sent a frame or closed.</summary>
+    public void Remove(T connection)
+    {
+        lock (_lock)
+            _pending.RemoveAll(entry => entry.Connection.Equals(connection));
+    }
+}

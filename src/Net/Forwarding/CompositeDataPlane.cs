@@ -1,0 +1,101 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Tls;
+
+namespace HaActors.Net.Forwarding;
+
+/// <summary>
+/// A node's data plane: the kernel forwards frontends of mode kernel, and the proxy serves all others. Both receive every pool.
+/// </summary>
+/// <param name="proxy">Disposed together with this object, as is the kernel forwarder.</param>
+public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel) : IDataPlane
+{
+    public ClientGuard Guard => proxy.Guard;
+
+    public TicketKeyRing TicketKeys => proxy.TicketKeys;
+
+    public void OpenFrontend(FrontendSettings frontend)
+    {
+        // Open the frontend in its new data plane before closing it in the old one, so no client is refused.
+        if (frontend.Kernel is null)
+        {
+            proxy.OpenFrontend(frontend);
+            kernel.Close(frontend.Name);
+        }
+        else
+        {
+            kernel.Open(frontend);
+            proxy.CloseFrontend(frontend.Name);
+        }
+
+        Guard.ForwardedPorts = kernel.Ports;
+    }
+
+    public void CloseFrontend(string frontend)
+    {
+        kernel.Close(frontend);
+        proxy.CloseFrontend(frontend);
+        Guard.ForwardedPorts = kernel.Ports;
+    }
+
+    public void HoldBinds() => proxy.HoldBinds();
+
+    public void ReleaseBinds() => proxy.ReleaseBinds();
+
+    public void ReplacePool(ServerPool pool)
+    {
+        proxy.ReplacePool(pool);
+        kernel.Replace(pool);
+    }
+
+    public int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed) => proxy.KillSessions(filter, outcome) + kernel.KillConnections(filter);
+
+    public DataPlaneCounters Read()
+    {
+        var (read, forwarded) = (proxy.Read(), kernel.Read());
+        if (forwarded == ForwardingSnapshot.None)
+            return read;
+        var frontends = forwarded.Frontends.ToDictionary(frontend => frontend.Frontend);
+        var backends = forwarded.Servers.Keys.Select(server => server.Backend).ToHashSet();
+        return read with
+        {
+            Frontends =
+            [
+                .. read.Frontends.Select(frontend => frontends.Remove(frontend.Frontend, out var other) ? Sum(frontend, other) : frontend),
+                .. frontends.Values,
+            ],
+            Backends = [.. read.Backends.Select(backend => backends.Contains(backend.Backend) ? Sum(backend, forwarded) : backend)],
+        };
+    }
+
+    public void SetStopping(bool isStopping) => proxy.SetStopping(isStopping);
+
+    public ImmutableArray<SessionInfo> Sessions(SessionFilter filter, int max) => proxy.Sessions(filter, max);
+
+    public IReadOnlyList<StickEntry> TakeStickChanges(int max) => proxy.TakeStickChanges(max);
+
+    public StickPage ReadStick(string? backend, StickCursor from, int max) => proxy.ReadStick(backend, from, max);
+
+    public IReadOnlyList<StickEntry> MergeStick(IReadOnlyCollection<StickEntry> entries) => proxy.MergeStick(entries);
+
+    public IReadOnlyList<StickTableInfo> StickTables() => proxy.StickTables();
+
+    public void ResetPeaks() => proxy.ResetPeaks();
+
+    public void Dispose()
+    {
+        kernel.Dispose();
+        proxy.Dispose();
+    }
+
+    private static FrontendCounters Sum(FrontendCounters one, FrontendCounters other) =>
+        one with { Sessions = one.Sessions + other.Sessions, Total = one.Total + other.Total, IsOpen = one.IsOpen || other.IsOpen };
+
+    private static BackendCounters Sum(BackendCounters one, ForwardingSnapshot other) => one with
+    {
+        Servers = [.. one.Servers.Select(server => other.Servers.GetValueOrDefault((server.Backend, server.Server)) is { Total: > 0 } forwarded ? Sum(server, forwarded) : server)],
+    };
+
+    private static ServerCounters Sum(ServerCounters one, ServerCounters other) => one with { Sessions = one.Sessions + other.Sessions, Total = one.Total + other.Total };
+}

@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using HaActors.Net.Proxy;
+
+namespace HaActors.Net.Forwarding;
+
+/// <summary>
+/// A snapshot of the connections that the kernel forwards. For UDP only totals are known, because a flow has no defined end.
+/// </summary>
+/// <param name="Sessions">
+/// The open TCP connections. Those to an address that another host has taken over are excluded: the kernel sees no more of their packets
+/// and keeps them for days.
+/// </param>
+internal sealed record ForwardingSnapshot(long Sessions, ImmutableArray<FrontendCounters> Frontends, ImmutableDictionary<(string Backend, string Server), ServerCounters> Servers)
+{
+    public static readonly ForwardingSnapshot None = new(0, [], ImmutableDictionary<(string, string), ServerCounters>.Empty);
+
+    /// <param name="bypassing">
+    /// Receives the flows that match <see cref="ForwardingState.BypassesNat"/>, to save a second pass over the table.
+    /// </param>
+    /// <exception cref="Native.LinuxException">The conntrack table cannot be read.</exception>
+    public static ForwardingSnapshot Of(ForwardingState state, ForwardCounts counts, List<(byte Family, byte[] Id)> bypassing)
+    {
+        var (frontends, servers, sum) = (new Dictionary<string, long>(), new Dictionary<(string, string), long>(), 0L);
+        var here = state.LocalAddresses;
+        TrackedConnections.Visit((in TrackedConnection connection) =>
+        {
+            if (state.BypassesNat(connection))
+                bypassing.Add((connection.Family, connection.Id));
+            if (!connection.IsOpen || !here.Contains(connection.Destination) || state.Find(connection) is not ({ } frontend, var server))
+                return;
+            frontends[frontend.Name] = frontends.GetValueOrDefault(frontend.Name) + 1;
+            servers[(frontend.Backend, server)] = servers.GetValueOrDefault((frontend.Backend, server)) + 1;
+            sum++;
+        });
+        return new ForwardingSnapshot(
+            sum,
+            [.. state.Frontends.Select(frontend => new FrontendCounters(frontend, frontends.GetValueOrDefault(frontend), counts.Of(frontend), 0, 0, 0) { IsOpen = state.IsOpen(frontend) })],
+            state.Servers.ToImmutableDictionary(
+                server => server,
+                server => new ServerCounters(server.Backend, server.Server, servers.GetValueOrDefault(server), counts.Of(server.Backend, server.Server), 0, 0, 0)));
+    }
+}

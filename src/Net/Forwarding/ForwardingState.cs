@@ -1,0 +1,128 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Forwarding;
+
+/// <summary>
+/// The frontends that the kernel forwards and the servers of their backends. Maps tracked connections to both. Used by one thread.
+/// </summary>
+internal sealed class ForwardingState
+{
+    private readonly SortedDictionary<string, FrontendSettings> _frontends = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _open = [];
+    private readonly Dictionary<string, ServerPool> _pools = [];
+    private readonly Dictionary<(string Backend, string Server), IPEndPoint> _lastEndpoints = [];
+    private Dictionary<(byte Protocol, WireAddress Address, int Port), FrontendSettings> _binds = [];
+    private Dictionary<(string Backend, WireAddress Address, int Port), string> _servers = [];
+
+    /// <summary>The frontends that accept new connections.</summary>
+    public ImmutableArray<FrontendSettings> OpenFrontends => [.. _frontends.Values.Where(frontend => _open.Contains(frontend.Name))];
+
+    /// <summary>The names of the open frontends, and of closed ones that may still have connections.</summary>
+    public IReadOnlyCollection<string> Frontends => _frontends.Keys;
+
+    /// <summary>The settings of <see cref="Frontends"/>.</summary>
+    public ImmutableArray<FrontendSettings> All => [.. _frontends.Values];
+
+    /// <summary>The machine's addresses at the last poll.</summary>
+    public IReadOnlySet<WireAddress> LocalAddresses { get; set; } = new HashSet<WireAddress>();
+
+    public IReadOnlyDictionary<string, ServerPool> Pools => _pools;
+
+    /// <summary>Every server that the backends of the frontends have had.</summary>
+    public IReadOnlyCollection<(string Backend, string Server)> Servers => _lastEndpoints.Keys;
+
+    /// <summary>The endpoints of the servers that still serve their existing clients.</summary>
+    public ImmutableHashSet<(string Backend, WireAddress Address, int Port)> Serving { get; private set; } = [];
+
+    /// <summary>Opens a frontend, replacing any with the same name.</summary>
+    /// <returns>An action that undoes the change.</returns>
+    public Action OpenFrontend(FrontendSettings frontend)
+    {
+        var (former, wasOpen) = (_frontends.GetValueOrDefault(frontend.Name), _open.Contains(frontend.Name));
+        _frontends[frontend.Name] = frontend;
+        _open.Add(frontend.Name);
+        RebuildIndexes();
+        return () =>
+        {
+            if (former is null)
+                _frontends.Remove(frontend.Name);
+            else
+                _frontends[frontend.Name] = former;
+            if (!wasOpen)
+                _open.Remove(frontend.Name);
+            RebuildIndexes();
+        };
+    }
+
+    /// <returns>True if the frontend was open.</returns>
+    public bool CloseFrontend(string frontend) => _open.Remove(frontend);
+
+    public bool IsOpen(string frontend) => _open.Contains(frontend);
+
+    /// <returns>True if a frontend uses the backend.</returns>
+    public bool SetPool(ServerPool pool)
+    {
+        _pools[pool.Name] = pool;
+        if (_frontends.Values.All(frontend => frontend.Backend != pool.Name))
+            return false;
+        RebuildIndexes();
+        return true;
+    }
+
+    /// <summary>
+    /// True if a client's next packet reaches the same server without conntrack state: the server is chosen by hash and does not see a
+    /// node's address.
+    /// </summary>
+    public bool IsStateless(string backend, string server) =>
+        _pools.GetValueOrDefault(backend) is { } pool && ForwardScript.IsStateless(pool) && pool.Servers.Any(each => each.Name == server);
+
+    /// <summary>Finds a connection's frontend, or null, and its server's name, which is empty if unknown.</summary>
+    public (FrontendSettings? Frontend, string Server) Find(in TrackedConnection connection)
+    {
+        var any = WireAddress.From(connection.Destination.IsV4 ? IPAddress.Any : IPAddress.IPv6Any);
+        if (!_binds.TryGetValue((connection.Protocol, connection.Destination, connection.DestinationPort), out var frontend)
+            && !(_binds.TryGetValue((connection.Protocol, any, connection.DestinationPort), out frontend) && IsForAnyAddress(connection, frontend)))
+        {
+            return (null, "");
+        }
+
+        return (frontend, _servers.GetValueOrDefault((frontend.Backend, connection.Server, connection.ServerPort), ""));
+    }
+
+    /// <summary>
+    /// True for a flow that Linux tracked before its frontend or its VIP was here. NAT sees only the first packet of a flow, so a client
+    /// that keeps sending from one port would never reach a server.
+    /// </summary>
+    public bool BypassesNat(in TrackedConnection connection) =>
+        connection is { IsRestartable: true, IsTranslated: false } && LocalAddresses.Contains(connection.Destination)
+        && !LocalAddresses.Contains(connection.Client) && Find(connection) is ({ } frontend, "") && IsOpen(frontend.Name);
+
+    // A connection to the same port of another machine is not ours, even if another program translates it. One to a VIP that has moved
+    // away is recognized by its server.
+    private bool IsForAnyAddress(in TrackedConnection connection, FrontendSettings frontend) => LocalAddresses.Contains(connection.Destination)
+        ? connection.IsTranslated || connection.IsRestartable
+        : connection.IsTranslated && _servers.ContainsKey((frontend.Backend, connection.Server, connection.ServerPort));
+
+    private void RebuildIndexes()
+    {
+        var pools = _frontends.Values.Select(frontend => frontend.Backend).Distinct().Select(_pools.GetValueOrDefault).OfType<ServerPool>();
+        var serving = pools.SelectMany(pool => pool.Servers.Concat(pool.BoundOnly).Select(server => (pool.Name, Server: server))).ToArray();
+        foreach (var (backend, server) in serving)
+            _lastEndpoints[(backend, server.Name)] = server.Endpoint;
+        Serving = [.. serving.Select(pair => (pair.Name, WireAddress.From(pair.Server.Endpoint.Address), pair.Server.Endpoint.Port))];
+        _servers = _lastEndpoints.Select(entry => (Key: (entry.Key.Backend, WireAddress.From(entry.Value.Address), entry.Value.Port), entry.Key.Server))
+            .DistinctBy(entry => entry.Key).ToDictionary(entry => entry.Key, entry => entry.Server);
+        _binds = _frontends.Values.OrderBy(frontend => !IsOpen(frontend.Name)).SelectMany(frontend => Binds(frontend).Select(bind => (Bind: bind, Frontend: frontend)))
+            .DistinctBy(pair => pair.Bind).ToDictionary(pair => pair.Bind, pair => pair.Frontend);
+    }
+
+    private static IEnumerable<(byte Protocol, WireAddress Address, int Port)> Binds(FrontendSettings frontend) =>
+    [
+        .. frontend.Binds.Select(bind => (TrackedConnection.Tcp, WireAddress.From(bind.Address), bind.Port)),
+        .. (frontend.Kernel?.UdpBinds ?? []).Select(bind => (TrackedConnection.Udp, WireAddress.From(bind.Address), bind.Port)),
+    ];
+}

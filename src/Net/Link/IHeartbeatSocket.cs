@@ -1,0 +1,18 @@
+namespace HaActors.Net.Link;
+
+/// <summary>Sends and receives heartbeats and ARP probes on one interface. Not thread-safe.</summary>
+public interface IHeartbeatSocket : IDisposable
+{
+    /// <summary>Sends a heartbeat or an ARP probe. Never blocks or throws.</summary>
+    void Send(ReadOnlySpan<byte> frame);
+
+    /// <summary>Reads a queued heartbeat. Never blocks or throws.</summary>
+    /// <param name="age">Microseconds since it arrived. Meaningless if the wall clock was set in between.</param>
+    /// <returns>The frame length, or 0 if none is queued.</returns>
+    int ReceiveHeartbeat(Span<byte> frame, out long age);
+
+    /// <summary>
+    /// Reads an ARP reply with any target. Replies stay queued until they are read. Otherwise like <see cref="ReceiveHeartbeat"/>.
+    /// </summary>
+    int ReceiveArpReply(Span<byte> frame, out long age);
+}

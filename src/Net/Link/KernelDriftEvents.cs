@@ -1,0 +1,22 @@
+namespace HaActors.Net.Link;
+
+/// <summary>
+/// Reports kernel state that this process has set and another program has changed. One instance per process; thread-safe.
+/// </summary>
+public sealed class KernelDriftEvents
+{
+    /// <summary>Raised when another program has removed state that this node needs. Runs on the thread that detected it.</summary>
+    public event Action<Loss>? Lost;
+
+    internal void Report(Loss loss) => Lost?.Invoke(loss);
+
+    /// <summary>A piece of state that was removed or changed.</summary>
+    /// <param name="Description">For example "address 10.77.0.101 on lo".</param>
+    /// <param name="Error">Why it cannot be restored; null if it is restored.</param>
+    public sealed record Loss(string Description, string? Error)
+    {
+        public string Text => Error is null
+            ? "removed or changed by another program, and set again"
+            : $"removed or changed by another program, and it cannot be set again: {Error}";
+    }
+}

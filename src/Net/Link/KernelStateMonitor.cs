@@ -1,0 +1,76 @@
+using HaActors.Net.Native;
+
+namespace HaActors.Net.Link;
+
+/// <summary>A piece of kernel state that this process has set and depends on.</summary>
+/// <param name="Description">A unique description for the operator.</param>
+/// <param name="IsIntact">
+/// Whether the state is unchanged. If it cannot be read, its whole object is gone and other code handles that.
+/// </param>
+/// <param name="Restore">Sets the state again. Returns null or an error message.</param>
+internal sealed record KernelState(string Description, Func<bool> IsIntact, Func<string?> Restore);
+
+/// <summary>
+/// Monitors the kernel state that one thread has set. Other programs may remove it, for example by reloading the packet filter or
+/// sysctl.conf. Lost state is restored and reported once. The thread calls <see cref="Check"/> every <see cref="Interval"/> while there is
+/// state to monitor.
+/// </summary>
+internal sealed class KernelStateMonitor(KernelDriftEvents events)
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private readonly Dictionary<string, KernelState> _states = [];
+    private readonly HashSet<string> _failed = [];
+
+    public bool IsEmpty => _states.Count == 0;
+
+    public void Add(KernelState state) => _states[state.Description] = state;
+
+    public void Remove(string description)
+    {
+        _states.Remove(description);
+        _failed.Remove(description);
+    }
+
+    public void Check()
+    {
+        foreach (var state in _states.Values)
+        {
+            var (isIntact, error) = CheckAndRestore(state);
+            if (isIntact)
+            {
+                _failed.Remove(state.Description);
+                continue;
+            }
+
+            if (error is null)
+                _failed.Remove(state.Description);
+            else if (!_failed.Add(state.Description))
+                continue;
+            events.Report(new KernelDriftEvents.Loss(state.Description, error));
+        }
+    }
+
+    private static (bool IsThere, string? Refusal) CheckAndRestore(KernelState state)
+    {
+        try
+        {
+            if (state.IsIntact())
+                return (true, null);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or LinuxException)
+        {
+            return (true, null);
+        }
+
+        try
+        {
+            // Without the second check, a value that the kernel does not keep would be reported at every interval.
+            return (false, state.Restore() ?? (state.IsIntact() ? null : "the kernel accepts the change but does not keep it"));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or LinuxException)
+        {
+            return (false, e.Message);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+namespace HaActors.Net.Proxy;
+
+/// <summary>
+/// Limits the file descriptors that traffic may use. With none left, the runtime cannot start a thread and terminates the process, which
+/// loses its addresses. Excess clients must therefore wait instead. HAProxy also derives its global maxconn from this limit.
+/// </summary>
+/// <param name="limit">The descriptor limit of the process.</param>
+/// <param name="loops">1-64.</param>
+internal sealed class DescriptorBudget(int limit, int loops)
+{
+    // Descriptors that are open before the first client: 182 were measured on two processors in a single-node cluster.
+    private const int BaselineDescriptors = 200;
+
+    // Pipes save a copy for bulk transfers. Each uses a megabyte of kernel memory.
+    private const int MaxPipes = 256;
+
+    // Reserve is kept for health checks, operators and other nodes. Spare is for optional uses by traffic.
+    private int Reserve => limit / 10;
+    private int Spare => limit / 16;
+
+    public int Limit => limit;
+
+    /// <summary>The maximum number of pipes per loop. Each uses two descriptors.</summary>
+    public int Pipes => Math.Min(MaxPipes, Spare / 2 / loops);
+
+    /// <summary>The maximum number of idle server connections per loop.</summary>
+    public int IdleConnections => Spare / loops;
+
+    /// <summary>
+    /// The maximum number of concurrent sessions across all frontends. Each counts as two descriptors, for client and server.
+    /// </summary>
+    /// <param name="listeners">The number of listening sockets.</param>
+    public int MaxSessions(int listeners) =>
+        Math.Max(1, (limit - BaselineDescriptors - Reserve - (loops * ((2 * Pipes) + IdleConnections)) - listeners) / 2);
+}

@@ -1,0 +1,30 @@
+namespace HaActors.Net.Proxy;
+
+/// <summary>
+/// Decides whether a loop waits briefly to collect more events, like interrupt moderation in a NIC. A wake-up costs as much as processing a
+/// small request. Coalescing helps with many active clients but only delays a single one, so it is tried periodically.
+/// </summary>
+/// <param name="minBatchSize">The average number of events per batch at which coalescing pays off.</param>
+internal struct EventCoalescer(int minBatchSize)
+{
+    // Average over the last few batches, because a single one may be small.
+    private const int AveragingWindow = 4;
+
+    // The events between two trials. This costs a single client about 2% of its request rate.
+    private const int ProbeInterval = 128;
+
+    private int _events;    // while not coalescing, the events since the last trial; otherwise AveragingWindow times the mean batch size
+
+    /// <summary>True if the loop should wait for more events.</summary>
+    public bool IsCoalescing { get; private set; }
+
+    /// <summary>Records the number of events that one wait returned.</summary>
+    public void RecordBatch(int events)
+    {
+        _events += IsCoalescing ? events - (_events / AveragingWindow) : events;
+        if (IsCoalescing && _events < AveragingWindow * minBatchSize)
+            (IsCoalescing, _events) = (false, 0);
+        else if (!IsCoalescing && _events >= ProbeInterval)
+            (IsCoalescing, _events) = (true, AveragingWindow * minBatchSize);
+    }
+}

@@ -1,0 +1,295 @@
+using System.Text;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy.Http.Rules;
+
+namespace HaActors.Net.Proxy.Http;
+
+/// <summary>The state of a server's response.</summary>
+internal enum ResponseState
+{
+    /// <summary>The head is not complete yet.</summary>
+    Awaited,
+
+    /// <summary>The head is being sent to the client, and the body follows.</summary>
+    Begun,
+
+    /// <summary>Both sides have agreed to switch protocols.</summary>
+    Upgraded,
+
+    /// <summary>The server connection closed before the head was complete.</summary>
+    Gone,
+
+    /// <summary>The response is invalid or cannot be converted for the client.</summary>
+    Bad,
+
+    /// <summary>The client connection has failed.</summary>
+    Unwanted,
+}
+
+/// <summary>
+/// Forwards a server's response to the client: the rewritten head, then the body. Reused for successive responses. Used only on the loop's
+/// thread.
+/// </summary>
+internal sealed unsafe class HttpResponse(Session session)
+{
+    public const string MalformedChunk = "the chunked encoding of the body is malformed";
+
+    // The interim responses to process before yielding to other sessions. A server could send them endlessly.
+    private const int TurnsBeforeYield = 8;
+
+    private PendingInput _pending = new(session.Client.Loop);
+
+    /// <summary>Forwards the body.</summary>
+    public Pump Body { get; } = new();
+
+    /// <summary>True if the server has sent any data since the request was sent.</summary>
+    public bool HasBegun { get; private set; }
+
+    /// <summary>True if the server connection may carry another request.</summary>
+    public bool ServerKeepAlive { get; set; }
+
+    /// <summary>The response is a stream of messages or events. Only determined if a tunnel timeout is configured.</summary>
+    public bool IsStreaming { get; private set; }
+
+    private EventLoop Loop => session.Client.Loop;
+
+    /// <summary>Prepares for the response to a new request.</summary>
+    public void Reset() => (HasBegun, ServerKeepAlive, IsStreaming) = (false, false, false);
+
+    /// <summary>Reads the head and forwards it with the body bytes received so far.</summary>
+    /// <param name="transaction">A transaction that has a server connection.</param>
+    public ResponseState ReadHead(HttpTransaction transaction)
+    {
+        var server = transaction.Server!;
+        var head = Loop.Messages.Response;
+        for (var turn = 0; ; turn++)
+        {
+            // An interim response may still be partly unsent.
+            if (Body.IsBlocked && Body.Run() == PumpState.SinkBroken)
+                return ResponseState.Unwanted;
+            if (Body.IsBlocked)
+                return ResponseState.Awaited;
+            if (turn == TurnsBeforeYield)
+            {
+                session.ScheduleResume();
+                return ResponseState.Awaited;
+            }
+
+            var result = _pending.Receive(server, out var available);
+            if (result != ReceiveResult.Bytes)
+                return result == ReceiveResult.Nothing ? ResponseState.Awaited : ResponseState.Gone;
+            HasBegun = true;
+            var request = transaction.Request;
+            var bytes = new Span<byte>(Loop.Memory.Input, available);
+            var error = head.Parse(bytes, request.IsHead);
+            if (error == HeadError.Incomplete && available < Loop.Memory.BufferSize)
+            {
+                _pending.Store(0, available, isUnread: false);
+                server.AckPartialResponse();
+                continue;
+            }
+
+            if (error != HeadError.None)
+                return ReportBadResponse(server, error.DescribeResponse());
+            if (head.Status == 101 && (!request.Upgrades || request.Body.IsBlocked))
+                return ReportBadResponse(server, "status 101 without a complete upgrade request");
+            if (head.HadAmbiguousLength)
+                server.Server.Load.CountInvalidResponse(HeadError.AmbiguousLength.DescribeResponse());
+            // RFC 8441 section 5: an HTTP/2 client would treat any 2xx status as an established WebSocket.
+            if (request.Upgrades && session.Client.IsStream && head.Status is >= 200 and < 300)
+                return ResponseState.Bad;
+            if (!head.IsInterim)
+            {
+                _pending.Clear();
+                return Forward(transaction, head, bytes);
+            }
+
+            if (ForwardInterim(transaction, head, bytes) is var state and not ResponseState.Begun)
+                return state;
+            request.AwaitsContinue &= head.Status != 100;
+            _pending.Store(head.Length, available - head.Length, isUnread: true);
+        }
+    }
+
+    /// <summary>Forwards the available body data.</summary>
+    public PumpState Forward(Exchange exchange)
+    {
+        var state = Body.Run();
+        exchange.CountBytes(0, Body.TakeByteCount());
+        // Extra bytes after the response could not be distinguished from the next response.
+        if (Body.ExcessLength > 0)
+            ServerKeepAlive = false;
+        if (state == PumpState.Yielded)
+            session.ScheduleResume();
+        return state;
+    }
+
+    /// <summary>Sends a response that the proxy generated.</summary>
+    /// <param name="isLast">True if the client connection closes after it.</param>
+    /// <returns>The length of the response.</returns>
+    public int SendLocal(ReadOnlySpan<byte> response, bool isLast)
+    {
+        Body.Release();
+        Body.Begin(BodyKind.None, 0, session.Client, session.Client);
+        Body.IsLast = isLast;
+        fixed (byte* bytes = response)
+            Body.Deliver(bytes, response.Length);
+        return response.Length;
+    }
+
+    /// <summary>Writes the Connection header that announces whether the client connection stays open.</summary>
+    public static void WriteConnectionHeader(scoped ref HeadWriter writer, HttpTransaction transaction)
+    {
+        if (!transaction.ClientKeepAlive)
+            writer.Add("Connection: close\r\n"u8);
+        else if (transaction.Request.IsHttp10)
+            writer.Add("Connection: keep-alive\r\n"u8);
+    }
+
+    public void ReleaseBuffer() => _pending.Clear();
+
+    private static ResponseState ReportBadResponse(ServerConnection server, string reason)
+    {
+        server.Server.Load.CountInvalidResponse(reason);
+        server.Server.RecordBadResponse();
+        return ResponseState.Bad;
+    }
+
+    private ResponseState ForwardInterim(HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        // HTTP/1.0 does not support interim responses (RFC 9110 section 15.2).
+        if (transaction.Request.IsHttp10)
+            return ResponseState.Begun;
+        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
+        var changes = ApplyRules(transaction, head, bytes);
+        if (!TryWriteHead(ref writer, transaction, head, bytes, changes, ContentCoding.None) || writer.Length > Loop.Memory.BufferSize)
+            return ResponseState.Bad;
+        Body.Begin(BodyKind.None, 0, transaction.Server!, session.Client);
+        fixed (byte* written = writer.Written)
+            Body.Deliver(written, writer.Length);
+        return Body.State == PumpState.SinkBroken ? ResponseState.Unwanted : ResponseState.Begun;
+    }
+
+    private ResponseState Forward(HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        var (server, request) = (transaction.Server!, transaction.Request);
+        var decodes = request.IsHttp10 && head.Body == BodyKind.Chunked;
+        // The proxy decodes only "chunked" for an HTTP/1.0 client and cannot announce other transfer codings to it.
+        if (decodes && head.HasOtherTransferCoding)
+            return ResponseState.Bad;
+
+        // Keep-alive cannot be promised until the whole request has been read.
+        if (!request.Body.IsAllRead || head.Body == BodyKind.UntilClose || decodes || !transaction.AllowsKeepAlive)
+            transaction.ClientKeepAlive = false;
+        transaction.Accounting.OnResponse(head, bytes);
+        IsStreaming = transaction.Exchange.TunnelTimeout() > 0 && StreamingContent.IsStream(head, bytes);
+        ServerKeepAlive = head.KeepsAlive && head.Body != BodyKind.UntilClose && !server.Server.Backend.Settings.Http.ServerClose;
+        if (UsesConnectionAuth(head, bytes))
+            server.PinToClient();
+        // RFC 9112 section 6.1: never send Transfer-Encoding to an HTTP/1.0 client, even in a response without a body.
+        if (request.IsHttp10)
+            head.Drop(FieldName.TransferEncoding);
+        if (!AdvertisesUpgrade(head))
+            head.Drop(FieldName.Upgrade);
+
+        var compression = request.Coding == ContentCoding.None ? null : server.Server.Backend.Http?.Compression ?? transaction.Http.Compression;
+        var changes = ApplyRules(transaction, head, bytes);
+        var coding = compression?.CanCompress(head, bytes, changes is null ? default : changes.Headers.All) == true ? request.Coding : ContentCoding.None;
+        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
+        var isWritten = TryWriteHead(ref writer, transaction, head, bytes, changes, coding);
+        var upgrades = head.Status == 101;
+        Body.Begin(upgrades ? BodyKind.UntilClose : head.Body, head.ContentLength, server, session.Client, decodes || coding != ContentCoding.None);
+        Body.IsLast = !transaction.ClientKeepAlive && request.Body.IsDone;
+        Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length, out var start, out var length);
+        if (!isWritten || writer.Length + (coding == ContentCoding.None ? 0 : BodyEncoder.MaxOverhead) > start || Body.State == PumpState.Malformed)
+            return ReportBadResponse(server, Body.State == PumpState.Malformed ? MalformedChunk : "the head does not fit its buffer after the response rules");
+
+        if (!Body.IsAllRead)
+            server.AckPartialResponse();
+        server.Server.RecordResponse(head.Status);
+        if (Body.ExcessLength > 0)
+            ServerKeepAlive = false;
+        // Put the head directly before the body bytes that arrived with it, so one call sends both. An encoder reads the head where it is.
+        var whole = Loop.Memory.InputWithMargin[(coding == ContentCoding.None ? start - writer.Length : start)..(start + length)];
+        if (coding == ContentCoding.None)
+            writer.Written.CopyTo(whole);
+        else
+            Body.Encoder = Loop.Messages.RentEncoder(Loop, coding, headLength: writer.Length);
+        fixed (byte* first = whole)
+            Body.Deliver(first, whole.Length);
+        transaction.Exchange.CountBytes(0, head.Length + Body.TakeByteCount());
+        return upgrades ? ResponseState.Upgraded : ResponseState.Begun;
+    }
+
+    /// <summary>Runs the response rules. Returns null if there are none.</summary>
+    private MessageChanges? ApplyRules(HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        MessageChanges? changes = null;
+        if (transaction.Server!.Server.Backend.Http is { } backend)
+            Apply(backend.ResponseRules, ref changes, transaction.Request, head, bytes);
+        Apply(transaction.Http.ResponseRules, ref changes, transaction.Request, head, bytes);
+        return changes;
+    }
+
+    /// <returns>False if the server's headers or those added by rules do not fit.</returns>
+    private bool TryWriteHead(
+        scoped ref HeadWriter writer, HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes, MessageChanges? changes,
+        ContentCoding coding)
+    {
+        var cookie = head.IsInterim ? null : transaction.Server!.Server.Backend.Cookie;
+        cookie?.DropFromResponse(bytes, head);
+        writer.Add("HTTP/1.1"u8);
+        writer.Add(head.StatusLine(bytes)[8..]);
+        writer.Add("\r\n"u8);
+        if (coding != ContentCoding.None)
+            Compression.WriteHeaders(ref writer, coding, head, bytes);
+        writer.AddFields(bytes, head);
+        if (!head.HasDate && !head.IsInterim && changes is not { SetsDate: true })
+            writer.Add(Loop.Messages.Date.Get(Loop.Now));
+        if (changes is not null)
+            writer.Add(changes.Headers.All);
+        cookie?.WriteSetCookie(ref writer, transaction.Request.CookieServer, transaction.Server!.Server, ref transaction.Accounting.Record);
+        if (AdvertisesUpgrade(head))
+            writer.Add("Connection: upgrade\r\n"u8);
+        if (head.Status != 101 && !head.IsInterim)
+            WriteConnectionHeader(ref writer, transaction);
+        writer.Add("\r\n"u8);
+        return !writer.Overflowed && changes is not { Failed: true };
+    }
+
+    private void Apply(RuleSet rules, ref MessageChanges? changes, HttpRequest request, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        if (rules.IsEmpty)
+            return;
+        if (changes is null)
+            (changes = Loop.Messages.Changes).Begin(request.Variables);
+        LoopBackend? none = null;
+        rules.Apply(changes, new MessageView(bytes, head, null, head.Status, session, rules.VisibleChanges(changes)), ref none);
+    }
+
+    // A 426 response lists the supported protocols in Upgrade (RFC 9110 section 15.5.22).
+    private static bool AdvertisesUpgrade(ResponseHead head) => head.Status is 101 or 426;
+
+    // NTLM and Negotiate authenticate the connection rather than the request. HAProxy also marks such a connection private.
+    private static bool UsesConnectionAuth(ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        if (head.Status is not (401 or 407))
+            return false;
+        foreach (ref readonly var field in head.Fields)
+        {
+            if (!MessageHead.IsNamed(bytes, field, "www-authenticate"u8) && !MessageHead.IsNamed(bytes, field, "proxy-authenticate"u8))
+                continue;
+            var list = head.Value(bytes, field);
+            while (HeadSyntax.TryReadElement(ref list, out var scheme))
+            {
+                if (IsScheme(scheme, "ntlm"u8) || IsScheme(scheme, "negotiate"u8))
+                    return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool IsScheme(ReadOnlySpan<byte> text, ReadOnlySpan<byte> name) =>
+        text.Length >= name.Length && Ascii.EqualsIgnoreCase(text[..name.Length], name);
+}

@@ -1,0 +1,154 @@
+namespace HaActors.Net.Proxy.Http;
+
+/// <summary>
+/// Counts and logs the successive requests of a session. Times are loop time in milliseconds; -1 means that the step was not reached. Used
+/// only on the loop's thread.
+/// </summary>
+internal sealed class RequestAccounting(Exchange exchange)
+{
+    private HttpFrontend _http = null!;
+    private RequestLogText? _logText;     // rented from the request head until the end of the response, if the request will be logged
+    private HttpRecord _record;
+    private bool _isOpen;
+    private long _headAt;
+    private long _responseAt;
+    private long _bytesBefore;
+
+    /// <summary>When the first byte of the request head arrived.</summary>
+    public long StartedAt { private get; set; }
+
+    /// <summary>The status and cookie fields of the log entry.</summary>
+    public ref HttpRecord Record => ref _record;
+
+    /// <summary>The result of applying the client limits to the request.</summary>
+    public LimitDecision LimitDecision { get; set; }
+
+    /// <summary>The phase in which the request failed.</summary>
+    public SessionPhase FailedPhase { get; private set; }
+
+    private EventLoop Loop => exchange.Session.Client.Loop;
+
+    /// <summary>Starts accounting once the head is complete.</summary>
+    /// <param name="http">The frontend, which specifies the headers to capture.</param>
+    public void Begin(HttpFrontend http, RequestHead head, ReadOnlySpan<byte> bytes)
+    {
+        Begin();
+        _http = http;
+        _headAt = Loop.Now;
+        if (!exchange.Session.Frontend.IsLogging)
+            return;
+        _logText = Loop.Messages.RentLogText();
+        _logText.Begin(head.Line(bytes));
+        if (!http.RequestCaptures.IsEmpty)
+            _logText.AddRequest(http.RequestCaptures, head, bytes);
+    }
+
+    /// <summary>Records the server's response head.</summary>
+    public void OnResponse(ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        _responseAt = Loop.Now;
+        _record.Status = head.Status;
+        if (_logText is not null && !_http.ResponseCaptures.IsEmpty)
+            _logText.AddResponse(_http.ResponseCaptures, head, bytes);
+    }
+
+    /// <summary>Records that a complete or partial request failed with an error status.</summary>
+    public void Fail(int status, SessionPhase phase)
+    {
+        if (!_isOpen)
+            Begin();
+        FailedPhase = phase;
+        _record.Status = status;
+        _responseAt = -1;
+    }
+
+    /// <summary>Logs a failed TLS handshake, without counting it as a request.</summary>
+    public void FailHandshake()
+    {
+        Begin();
+        _isOpen = false;
+        StartedAt = exchange.Session.Accepted;
+        if (exchange.Session.Frontend.IsLogging)
+            Log(SessionOutcome.HandshakeFailed, SessionPhase.Request, -1, -1, -1, (int)(Loop.Now - StartedAt));
+    }
+
+    /// <summary>Counts and logs the current request, if there is one.</summary>
+    public void End(SessionOutcome outcome, SessionPhase phase)
+    {
+        if (!_isOpen)
+            return;
+        var wait = SessionRecord.Elapsed(_headAt, exchange.Search.Assigned);
+        var connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected);
+        var response = SessionRecord.Elapsed(exchange.Search.Connected, _responseAt);
+        var total = (int)(Loop.Now - StartedAt);
+        var statusClass = ExchangeCounter.ClassOf(_record.Status);
+        exchange.Session.Frontend.CountRequest(statusClass, outcome, _record.IsLocal, denied: outcome == SessionOutcome.BadRequest && _headAt >= 0);
+        if (exchange.Backend is { } backend)
+        {
+            backend.Counters.Add(ExchangeCounter.Responses + statusClass, 1);
+            backend.Counters.Add(ExchangeCounter.Requests, 1);
+            if (outcome == SessionOutcome.NoServer)
+                backend.Counters.Add(ExchangeCounter.NoServer, 1);
+            ExchangeCounter.AddEnd(backend.Counters, 0, outcome);
+            ExchangeCounter.AddTimes(backend.Counters, 0, wait, connect, response, total);
+        }
+
+        if (exchange.Server is { } server)
+        {
+            // Responses that the proxy generates do not count for the server.
+            if (_responseAt >= 0)
+                server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Responses + statusClass, 1);
+            server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Requests, 1);
+            ExchangeCounter.AddEnd(server.Counters, ServerCounter.Exchange, outcome);
+            ExchangeCounter.AddTimes(server.Counters, ServerCounter.Exchange, wait, connect, response, total);
+        }
+
+        // A rejection by a limit does not count as a client error. Otherwise a client that retries too early would never be admitted.
+        if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
+            exchange.Session.Frontend.Limits.OnClientError(exchange.Session.Endpoints.Source, Loop.Now);
+        if (exchange.Session.Frontend.IsLogging && LimitDecision is not { Blocks: true, ShouldLog: false })
+            Log(outcome, phase, wait, connect, response, total);
+        Discard();
+    }
+
+    /// <summary>Ends the request without counting or logging it.</summary>
+    public void Discard()
+    {
+        _isOpen = false;
+        if (_logText is not null)
+            Loop.Messages.Return(_logText);
+        _logText = null;
+    }
+
+    private void Begin()
+    {
+        (_isOpen, LimitDecision) = (true, default);
+        _headAt = _responseAt = -1;
+        FailedPhase = SessionPhase.Data;
+        _record = new HttpRecord { Status = -1 };
+        _bytesBefore = exchange.Session.BytesOut;
+        exchange.Reset();
+    }
+
+    private void Log(SessionOutcome outcome, SessionPhase phase, int wait, int connect, int response, int total)
+    {
+        var succeeded = outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed && _record.Status < 500;
+        if (!Loop.SampleForLog(succeeded))
+            return;
+        var record = SessionRecord.Of(exchange, outcome, phase, Loop.Now);
+        record.Http = _record;
+        (record.Began, record.Waited, record.Connect, record.Total) = (StartedAt, wait, connect, total);
+        // As in HAProxy, the frontend's name is logged until a backend has been selected.
+        record.Backend = exchange.Backend?.Name ?? exchange.Session.Frontend.Name;
+        record.Bytes = exchange.Session.BytesOut - _bytesBefore;
+        ref var http = ref record.Http;
+        (http.RequestTime, http.ResponseTime) = (SessionRecord.Elapsed(StartedAt, _headAt), response);
+        if (_logText is not null)
+        {
+            (http.CapturesRequest, http.CapturesResponse) = (!_http.RequestCaptures.IsEmpty, !_http.ResponseCaptures.IsEmpty);
+            (http.LineLength, http.RequestHeadersLength, http.ResponseHeadersLength) = (_logText.LineLength, _logText.RequestHeadersLength, _logText.ResponseHeadersLength);
+        }
+
+        exchange.Session.Frontend.Log(ref record, _logText is null ? default : _logText.Text, Loop);
+    }
+}

@@ -1,0 +1,139 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using HaActors.Net.Wire.Http2;
+
+namespace HaActors.Net.Proxy.Http2;
+
+/// <summary>
+/// Buffers a connection's outgoing frames, so that many streams share one system call and packet. A buffer is rented only while frames are
+/// pending. Used only on the loop's thread.
+/// </summary>
+internal sealed unsafe class FrameWriter(LoopMemory memory)
+{
+    // Lets a full frame fit next to a few small ones. The space beyond it is for replies to the peer's frames, which never wait.
+    private const int Margin = 512;
+
+    // Space for replies to frames and for the resets and window updates of streams, 13 bytes each.
+    private const int MaxControlBytes = 1024;
+
+    private byte* _bytes;
+    private int _size;
+    private int _start, _end;
+
+    public bool IsEmpty => _start == _end;
+
+    /// <summary>True if the peer is not reading the replies to its frames. No more frames may be read from it.</summary>
+    public bool IsBackedUp => _end - _start > Limit + MaxControlBytes;
+
+    /// <summary>The bytes still available for frames that can wait, including frame headers.</summary>
+    public int Available => Limit - (_end - _start);
+
+    private int Limit => memory.BufferSize + Margin;
+
+    // The size of a buffer from the loop's pool.
+    private int PooledSize => memory.BufferSize + LoopMemory.BufferMargin;
+
+    /// <summary>Returns space for the next frames. Call <see cref="Add(int)"/> with the number of bytes written.</summary>
+    /// <param name="count">The minimum size.</param>
+    public Span<byte> GetSpan(int count)
+    {
+        if (_bytes == null)
+        {
+            _bytes = memory.RentBuffer();
+            _size = PooledSize;
+        }
+
+        if (_size - _end < count)
+        {
+            Buffer.MemoryCopy(_bytes + _start, _bytes, _size, _end - _start);
+            (_start, _end) = (0, _end - _start);
+        }
+
+        if (_size - _end < count)
+            Grow(count);
+        return new Span<byte>(_bytes + _end, _size - _end);
+    }
+
+    public void Add(int count) => _end += count;
+
+    /// <summary>Adds a frame with a payload of 0, 4 or 8 bytes.</summary>
+    public void Add(FrameType type, int stream, uint first = 0, uint second = 0, int length = 4, FrameFlags flags = FrameFlags.None)
+    {
+        var buffer = GetSpan(FrameHeader.Size + length);
+        new FrameHeader(length, type, flags, stream).Write(buffer);
+        if (length >= 4)
+            BinaryPrimitives.WriteUInt32BigEndian(buffer[FrameHeader.Size..], first);
+        if (length >= 8)
+            BinaryPrimitives.WriteUInt32BigEndian(buffer[(FrameHeader.Size + 4)..], second);
+        Add(FrameHeader.Size + length);
+    }
+
+    /// <summary>Returns room for a header block, to be followed by <see cref="AddHeaders"/>.</summary>
+    public Span<byte> GetHeaderBlockSpan(int maxLength) =>
+        GetSpan(maxLength + (FrameHeader.Size * (1 + (maxLength / FrameHeader.DefaultMaxFrameSize)))).Slice(FrameHeader.Size, maxLength);
+
+    /// <summary>Frames the block in <see cref="GetHeaderBlockSpan"/> as HEADERS and, if it is too long for one frame, CONTINUATION.</summary>
+    public void AddHeaders(int stream, int length, bool isEnd)
+    {
+        const int Max = FrameHeader.DefaultMaxFrameSize;
+        var buffer = new Span<byte>(_bytes + _end, _size - _end);
+        var last = Math.Max(length - 1, 0) / Max;
+        // Backwards, because each fragment moves to make room for the frame headers before it.
+        for (var i = last; i >= 0; i--)
+        {
+            var fragment = buffer.Slice(FrameHeader.Size + (i * Max), Math.Min(length - (i * Max), Max));
+            var frame = buffer[(i * (FrameHeader.Size + Max))..];
+            if (i > 0)
+                fragment.CopyTo(frame[FrameHeader.Size..]);
+            var flags = (i == last ? FrameFlags.EndHeaders : 0) | (i == 0 && isEnd ? FrameFlags.EndStream : 0);
+            new FrameHeader(fragment.Length, i == 0 ? FrameType.Headers : FrameType.Continuation, flags, stream).Write(frame);
+        }
+
+        Add(length + ((last + 1) * FrameHeader.Size));
+    }
+
+    /// <summary>Sends as much as the socket accepts. Returns false if the socket has failed.</summary>
+    public bool Flush(Connection socket)
+    {
+        while (!IsEmpty && socket.Writable)
+        {
+            var sent = socket.Send(_bytes + _start, _end - _start);
+            if (sent < 0 && !Connection.WouldBlock())
+                return false;
+            _start += Math.Max(sent, 0);
+            if (!IsEmpty)
+                socket.WaitForWritable();
+        }
+
+        if (IsEmpty)
+            Clear();
+        return true;
+    }
+
+    /// <summary>Discards all pending frames.</summary>
+    public void Clear()
+    {
+        Free();
+        _bytes = null;
+        _start = _end = 0;
+    }
+
+    // Thousands of streams may end in one iteration, or while the peer is not reading, and each adds a small frame.
+    private void Grow(int count)
+    {
+        var size = Math.Max(2 * _size, _end + count);
+        var bytes = (byte*)NativeMemory.Alloc((nuint)size);
+        Buffer.MemoryCopy(_bytes, bytes, size, _end);
+        Free();
+        _bytes = bytes;
+        _size = size;
+    }
+
+    private void Free()
+    {
+        if (_bytes != null && _size == PooledSize)
+            memory.Return(_bytes);
+        else
+            NativeMemory.Free(_bytes);
+    }
+}

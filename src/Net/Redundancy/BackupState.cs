@@ -1,0 +1,165 @@
+using static HaActors.Net.Redundancy.RedundancyEffectKind;
+using static HaActors.Net.Redundancy.RedundancyMachine;
+
+namespace HaActors.Net.Redundancy;
+
+/// <summary>The Backup state of <see cref="RedundancyMachine"/>: follows the Master, detects its failure and takes over.</summary>
+internal static class BackupState
+{
+    /// <summary>RFC 9568 section 6.4.2.</summary>
+    public static RedundancyState OnAdvert(in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e, ref EffectList effects)
+    {
+        if (e.Priority == 0)
+        {
+            effects.Start(RedundancyTimer.MasterDown, p.Election.Skew(s.Priority, p.Unthrottled(s.MasterAdverInterval)));
+            return s with { FastTakeoverReason = FastTakeoverReason.Released };
+        }
+
+        var updated = s with { Master = e.Source, MasterPriority = e.Priority, MasterAdverInterval = e.Interval, IsTimerExtended = false };
+        if (!Preempts(p, s) || CompareRank(p, s, e) >= 0)
+            return FollowMaster(p, updated, ref effects);
+
+        // Among several lower-priority senders only the highest is the Master. Any other has just yielded to it.
+        var fromMaster = s.Master.IsNone || s.Master == e.Source || p.Election.Compare(e.Priority, e.Interval, s.MasterPriority, p.Interval) > 0;
+        if (!fromMaster || s.FastTakeoverReason == FastTakeoverReason.Released)
+            return s;
+        if (s.FastTakeoverReason == FastTakeoverReason.Preempting)
+            return updated;
+
+        // A Master that is shutting down waits only briefly for a successor, so skip the preempt delay.
+        return BeginPreemption(p, e.Priority == LeavingPriority ? updated with { IsPreemptDelayOver = true } : updated, ref effects);
+    }
+
+    /// <summary>
+    /// Another host has the address, but no advert has arrived from it yet. Its adverts are infrequent or use another protocol.
+    /// </summary>
+    public static RedundancyState OnUnknownOwner(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        if (s.FastTakeoverReason != FastTakeoverReason.None || !s.Master.IsNone)
+            return s;
+        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, Math.Max(p.Interval, UnknownOwnerInterval)));
+        return s with { HasUnknownOwner = true };
+    }
+
+    /// <summary>
+    /// Handles a planned priority increase while no Master is known. With many VIPs adverts are infrequent, but the address probe got no
+    /// reply, so there is no owner to wait for. The skew is still based on the long interval, because a plan reaches the nodes one after
+    /// another.
+    /// </summary>
+    public static RedundancyState OnPromotedWithoutMaster(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        if (p.CanProbeOwner && p.ThrottledInterval > 0 && p.Interval > OwnerProbeTimeout && !s.HasUnknownOwner)
+            effects.Start(RedundancyTimer.MasterDown, OwnerProbeTimeout + p.Election.Skew(s.Priority, p.Interval));
+        return s;
+    }
+
+    /// <summary>
+    /// Probes a Master that is suspected to have failed, unless it has released the address or is already being preempted.
+    /// </summary>
+    /// <param name="wait">
+    /// Timeout for the reply. If all Backups suspect the Master, the highest-priority one has the shortest timeout.
+    /// </param>
+    public static RedundancyState ProbeMaster(in RedundancyState s, long wait, ref EffectList effects)
+    {
+        if (s.FastTakeoverReason != FastTakeoverReason.None || s.Master.IsNone)
+            return s;
+        effects.Add(AskMaster, LeavingPriority);
+        effects.Start(RedundancyTimer.MasterDown, wait);
+        return s with { FastTakeoverReason = FastTakeoverReason.Suspecting, IsTimerExtended = false };
+    }
+
+    /// <summary>
+    /// Takes over from a Master whose host is dead, regardless of protocol and interval. Priority decides the successor: each Backup waits
+    /// for an advert from the higher-priority ones.
+    /// </summary>
+    public static RedundancyState OnMasterDead(in RedundancyState s, ref EffectList effects)
+    {
+        if (s.FastTakeoverReason is not (FastTakeoverReason.None or FastTakeoverReason.Suspecting) || s.Master.IsNone)
+            return s;
+        effects.Start(RedundancyTimer.MasterDown, VrrpTimers.Skew(s.Priority, SuccessionInterval));
+        return s with { FastTakeoverReason = FastTakeoverReason.Succeeding, IsTimerExtended = false };
+    }
+
+    /// <summary>
+    /// Takes over when Master_Down_Timer expires. If the thread woke late by more than half of the wait, the Master's adverts may still be
+    /// unread. The timer is then extended once by the lateness, up to one interval, which is enough to read them.
+    /// </summary>
+    public static RedundancyState OnMasterDownTimer(in RedundancyParameters p, in RedundancyState s, long lateness, ref EffectList effects)
+    {
+        var wait = s.FastTakeoverReason == FastTakeoverReason.None ? p.Unthrottled(s.MasterAdverInterval) : MasterProbeTimeout;
+        if (s.FastTakeoverReason is FastTakeoverReason.None or FastTakeoverReason.Suspecting or FastTakeoverReason.Succeeding && !s.IsTimerExtended && lateness > wait / 2)
+        {
+            effects.Start(RedundancyTimer.MasterDown, Math.Max(MasterProbeTimeout, Math.Min(lateness, wait)));
+            return s with { IsTimerExtended = true };
+        }
+
+        effects.Add(StopTimers);
+        if (s.FastTakeoverReason != FastTakeoverReason.Preempting)
+            effects.Add(SendAdvert, s.Priority);
+        return MasterState.BecomeMaster(p, s, s.FastTakeoverReason switch
+        {
+            FastTakeoverReason.Released => TransitionCause.Priority,
+            FastTakeoverReason.Preempting => TransitionCause.Preempted,
+            FastTakeoverReason.Suspecting => TransitionCause.MasterDied,
+            FastTakeoverReason.Succeeding => TransitionCause.MachineDied,
+            _ => TransitionCause.MasterNoResponse,
+        }, ref effects);
+    }
+
+    /// <summary>
+    /// Starts the preempt delay against a live lower-priority Master. With no delay, or after it, Skew_Time decides which Backup goes
+    /// first.
+    /// </summary>
+    public static RedundancyState BeginPreemption(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        if (p.PreemptDelay == 0 || s.IsPreemptDelayOver)
+        {
+            effects.Start(RedundancyTimer.MasterDown, p.Election.Skew(s.Priority, p.Unthrottled(s.MasterAdverInterval)));
+            return s with { FastTakeoverReason = FastTakeoverReason.Preempting };
+        }
+
+        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, s.MasterAdverInterval));
+        if (!s.IsPreemptDelayRunning)
+            effects.Start(RedundancyTimer.PreemptDelay, p.PreemptDelay);
+        return s with { FastTakeoverReason = FastTakeoverReason.None, IsPreemptDelayRunning = true };
+    }
+
+    public static RedundancyState OnPreemptDelayElapsed(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        var next = s with { IsPreemptDelayRunning = false, IsPreemptDelayOver = true };
+        return Preempts(p, s) && s.FastTakeoverReason == FastTakeoverReason.None && !s.Master.IsNone && IsMasterLower(p, s)
+            ? BeginPreemption(p, next, ref effects)
+            : next;
+    }
+
+    /// <summary>Accepts the Master: restarts the full Master_Down_Interval and cancels any pending takeover.</summary>
+    public static RedundancyState FollowMaster(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        if (s.IsPreemptDelayRunning)
+            effects.Stop(RedundancyTimer.PreemptDelay);
+        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, s.MasterAdverInterval));
+        return s with { FastTakeoverReason = FastTakeoverReason.None, IsPreemptDelayRunning = false, IsPreemptDelayOver = false };
+    }
+
+    /// <summary>
+    /// The Master's heartbeats have resumed. A Backup that was about to take over probes whether the Master still has the address.
+    /// </summary>
+    public static RedundancyState OnMasterAlive(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) => s.FastTakeoverReason == FastTakeoverReason.Succeeding
+        ? ProbeMaster(s with { FastTakeoverReason = FastTakeoverReason.None }, MasterProbeTimeout + VrrpTimers.Skew(s.Priority, SuccessionInterval), ref effects)
+        : AdjustMasterDownTimer(p, s, 0, ref effects);
+
+    /// <summary>
+    /// Applies the normal timeout to a Master whose heartbeats have stopped, regardless of the interval that it advertised. Restores the
+    /// advertised timeout when heartbeats resume.
+    /// </summary>
+    /// <param name="silence">Time since the last heartbeat; 0 if heartbeats have resumed.</param>
+    public static RedundancyState AdjustMasterDownTimer(in RedundancyParameters p, in RedundancyState s, long silence, ref EffectList effects)
+    {
+        if (s.FastTakeoverReason != FastTakeoverReason.None || s.Master.IsNone || p.Unthrottled(s.MasterAdverInterval) == s.MasterAdverInterval)
+            return s;
+        effects.Start(RedundancyTimer.MasterDown, silence == 0
+            ? p.MasterDown(s.Priority, s.MasterAdverInterval)
+            : Math.Max(0, p.MasterDown(s.Priority, p.Interval) - silence));
+        return s;
+    }
+}

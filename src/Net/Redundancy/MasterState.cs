@@ -1,0 +1,137 @@
+using static HaActors.Net.Redundancy.RedundancyEffectKind;
+using static HaActors.Net.Redundancy.RedundancyMachine;
+
+namespace HaActors.Net.Redundancy;
+
+/// <summary>
+/// The Master state of <see cref="RedundancyMachine"/>: sends adverts, announces the addresses and yields to a better Master.
+/// </summary>
+internal static class MasterState
+{
+    /// <summary>RFC 9568 section 6.4.3. A lower-priority advert gets an immediate reply (RFC 5798 discarded it).</summary>
+    public static RedundancyState OnAdvert(in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e, ref EffectList effects)
+    {
+        if (e.Priority == 0)
+            return Advertise(p, s, ref effects);
+        var rank = CompareRank(p, s, e);
+        if (rank < 0 || (rank == 0 && !p.Election.YieldsTie(e.Source, p.Source)))
+            return Advertise(p, AnnounceAgain(p, s, ref effects), ref effects);
+
+        effects.Add(StopTimers);
+        effects.Add(RemoveAddresses);
+        effects.Add(SendAdvert, s.Priority);
+        if (s.Leaving)
+            return RedundancyState.Initial(s.Priority, p.Interval) with { Cause = TransitionCause.Shutdown };
+        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, e.Interval));
+        return RedundancyState.Initial(s.Priority, e.Interval) with
+        {
+            State = VipState.Backup,
+            Master = e.Source,
+            MasterPriority = e.Priority,
+            Cause = TransitionCause.HigherPriority,
+        };
+    }
+
+    /// <summary>Becomes Master. When preempting, the advert is sent only after the addresses are added and announced.</summary>
+    public static RedundancyState BecomeMaster(in RedundancyParameters p, in RedundancyState s, TransitionCause cause, ref EffectList effects)
+    {
+        effects.Add(AddAddresses);
+        var next = SendGarpRound(p, s with { RoundsLeft = p.Garp.Repeat }, ref effects);
+        if (s.FastTakeoverReason == FastTakeoverReason.Preempting)
+            effects.Add(SendAdvert, s.Priority);
+        effects.Start(RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, p.Interval));
+        if (p.Garp.Delay > 0)
+            effects.Start(RedundancyTimer.GarpBurst, p.Garp.Delay);
+        if (p.Garp.Refresh > 0)
+            effects.Start(RedundancyTimer.GarpRefresh, p.Garp.Refresh);
+        if (p.Garp.Verify > 0)
+            effects.Start(RedundancyTimer.Verify, NeighbourProbeInterval);
+        return RedundancyState.Initial(s.Priority, p.Interval) with
+        {
+            State = VipState.Master,
+            RoundsLeft = next.RoundsLeft,
+            BurstRounds = p.Garp.Repeat,
+            ProbesLeft = p.Garp.Verify,
+            Failures = s.Failures,
+            FastAdvertsLeft = FastAdvertCount,
+            Cause = cause,
+        };
+    }
+
+    /// <summary>Sends an advert after a change or a received advert. The next ones use the short interval, in case one is lost.</summary>
+    public static RedundancyState Advertise(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) =>
+        SendNextAdvert(p, s with { FastAdvertsLeft = FastAdvertCount }, ref effects);
+
+    public static RedundancyState SendNextAdvert(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        effects.Add(SendAdvert, s.Priority);
+        effects.Start(RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, s.FastAdvertsLeft > 0 ? p.Interval : p.AdvertisedInterval));
+        return s with { FastAdvertsLeft = Math.Max(0, s.FastAdvertsLeft - 1) };
+    }
+
+    /// <summary>
+    /// Handles a peer's request for adverts. Many peers may ask at once, so a run of fast adverts is only extended. Without throttling the
+    /// next advert is due soon anyway.
+    /// </summary>
+    public static RedundancyState OnAdvertRequested(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) =>
+        !p.IsThrottled ? s : s.FastAdvertsLeft > 0 ? s with { FastAdvertsLeft = FastAdvertCount } : Advertise(p, s, ref effects);
+
+    /// <summary>
+    /// An address conflict does not change the ranking. The advert makes a lower Master yield and a higher one reply. A host that sends no
+    /// adverts is not a Master, so the addresses are announced again.
+    /// </summary>
+    public static RedundancyState OnAddressConflict(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        var next = Advertise(p, s, ref effects);
+        effects.Add(SendGratuitous);
+        return next;
+    }
+
+    /// <summary>
+    /// Announces again, because neighbours may have learned the MAC address of a lower-priority Master. A running burst is not shortened.
+    /// </summary>
+    private static RedundancyState AnnounceAgain(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        if (p.Garp.LowerPrioRepeat == 0)
+            return s;
+        if (p.Garp.LowerPrioDelay > 0)
+            effects.Start(RedundancyTimer.GarpBurst, p.Garp.LowerPrioDelay);
+        return SendGarpRound(p, s with
+        {
+            RoundsLeft = Math.Max(s.RoundsLeft, p.Garp.LowerPrioRepeat),
+            BurstRounds = Math.Max(s.BurstRounds, p.Garp.LowerPrioRepeat),
+        }, ref effects);
+    }
+
+    public static RedundancyState StartSecondGarpBurst(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) =>
+        SendGarpRound(p, s with { RoundsLeft = Math.Max(s.RoundsLeft, s.BurstRounds), BurstRounds = 0 }, ref effects);
+
+    public static RedundancyState SendGarpRound(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        if (s.RoundsLeft == 0)
+            return s;
+        effects.Add(SendGratuitous);
+        if (s.RoundsLeft > 1)
+            effects.Start(RedundancyTimer.GarpRound, p.Garp.Interval);
+        return s with { RoundsLeft = s.RoundsLeft - 1 };
+    }
+
+    public static RedundancyState RefreshGarp(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        effects.Start(RedundancyTimer.GarpRefresh, p.Garp.Refresh);
+        return SendGarpRound(p, s with { RoundsLeft = Math.Max(s.RoundsLeft, p.Garp.RefreshRepeat) }, ref effects);
+    }
+
+    public static RedundancyState VerifyNeighbours(in RedundancyState s, ref EffectList effects)
+    {
+        if (s.ProbesLeft == 0)
+        {
+            effects.Add(JudgeNeighbours);
+            return s;
+        }
+
+        effects.Add(AskNeighbours);
+        effects.Start(RedundancyTimer.Verify, NeighbourProbeInterval);
+        return s with { ProbesLeft = s.ProbesLeft - 1 };
+    }
+}

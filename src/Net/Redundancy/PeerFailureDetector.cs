@@ -1,0 +1,162 @@
+namespace HaActors.Net.Redundancy;
+
+/// <summary>
+/// Detects the failure of a peer, as a pure function of state and event: no clock, I/O or allocation. Missing heartbeats make a peer
+/// suspect, and only unanswered ARP probes make it dead. The content of a frame never does.
+/// <code>
+/// Unproven  reply -> Beating            timeout -> probe again
+/// Beating   timeout -> Asked
+/// Asked     reply -> Stalled            timeout -> probe again, or Dead    heartbeat -> Beating
+/// Stalled   timeout -> Asked, or Gone   heartbeat -> Beating
+/// Dead      reply -> Stalled            heartbeat -> Beating
+/// </code>
+/// </summary>
+public static class PeerFailureDetector
+{
+    /// <summary>
+    /// Maximum time between heartbeats. Each costs a wake-up, so incoming heartbeats are read only when one is sent. All times in this
+    /// class are in microseconds.
+    /// </summary>
+    public const long HeartbeatInterval = 24_000;
+
+    /// <summary>The shortest silence that makes a peer suspect. One heartbeat may be half an interval late.</summary>
+    public const long MinSuspectTimeout = HeartbeatInterval * 3 / 2;
+
+    /// <summary>Timeout for an ARP probe. A live kernel replies in less than a tenth of it.</summary>
+    public const long ProbeTimeout = 2_000;
+
+    /// <summary>Number of unanswered probes after which a host is declared dead.</summary>
+    public const int MaxProbes = 3;
+
+    /// <summary>Upper bound on the silence allowed to a host that pauses occasionally.</summary>
+    public const long MaxPause = 1_000_000;
+
+    private const int MaxMissedHeartbeats = 20;
+
+    // Acceptable probability that packet loss alone explains the missing heartbeats and probe replies. Suspicion arises many times a
+    // second, so this means once in hours.
+    private const double MaxFalsePositiveProbability = 1e-6;
+
+    // Weight of one heartbeat in the loss average, which therefore covers the last few seconds.
+    private const double LossWeight = 1 / 256.0;
+
+    private const long InitialProbeInterval = 1_000_000;
+
+    // A host with a stalled process may still die, so it is probed again. The timeout stops probing a node that has shut down normally.
+    private const long StallProbeInterval = 20_000;
+    private const long StallTimeout = 10_000_000;
+
+    private const long PauseRetention = 24 * 3600 * 1_000_000L;
+
+    /// <summary>The state after a peer's first heartbeat. The first probe is due immediately.</summary>
+    public static PeerState Initial(long at, uint sequence) => new(PeerPhase.Unproven, at, at, sequence, 0, false, 0, 0, 0);
+
+    /// <summary>Returns the next state and the action to perform.</summary>
+    public static PeerState Step(in PeerState s, in PeerEvent e, out PeerEffect effect)
+    {
+        effect = PeerEffect.None;
+        return e.Kind switch
+        {
+            PeerEventKind.Beat => OnHeartbeat(s, e, ref effect),
+            PeerEventKind.Answer => OnProbeReply(s, e, ref effect),
+            PeerEventKind.Closed => OnConnectionsClosed(s, e.At, ref effect),
+            _ => OnTimeout(s, e.At, ref effect),
+        };
+    }
+
+    /// <summary>How long the peer may be silent before it becomes suspect.</summary>
+    public static long SuspectTimeout(in PeerState s)
+    {
+        var (chance, unanswered) = (1.0, s.Loss * (2 - s.Loss));
+        for (var i = 0; i < MaxProbes; i++)
+            chance *= unanswered;
+        var missing = 1;
+        for (chance *= s.Loss; chance > MaxFalsePositiveProbability && missing < MaxMissedHeartbeats; missing++)
+            chance *= s.Loss;
+        return Math.Max(s.Pause, (missing - 1) * HeartbeatInterval + MinSuspectTimeout);
+    }
+
+    /// <summary>Shortens the timeout for the peer's next heartbeat.</summary>
+    private static PeerState OnConnectionsClosed(in PeerState s, long at, ref PeerEffect effect)
+    {
+        if (s.IsStalled && !s.HasClosed)
+            effect = PeerEffect.End;
+        var next = s with { ClosedAt = at };
+        return s.Phase == PeerPhase.Beating ? next with { Due = Math.Max(at, DueAfter(next, s.LastHeartbeatAt)) } : next;
+    }
+
+    private static long DueAfter(in PeerState s, long heartbeatAt) => heartbeatAt + (heartbeatAt < s.ClosedAt ? SuspectTimeout(s) * 4 / 5 : SuspectTimeout(s));
+
+    private static PeerState OnHeartbeat(in PeerState s, in PeerEvent e, ref PeerEffect effect)
+    {
+        // Ignore a reordered heartbeat.
+        var lost = unchecked((int)(e.Sequence - s.Sequence)) - 1;
+        if (lost < 0)
+            return s;
+        var next = UpdateEstimates(s, e.At, lost) with { LastHeartbeatAt = e.At, Sequence = e.Sequence };
+        if (s.Phase == PeerPhase.Unproven)
+            return next with { Due = Math.Min(s.Due, e.At + InitialProbeInterval) };
+        if (s.IsStalled || s.Phase is PeerPhase.Dead or PeerPhase.Gone)
+            effect = PeerEffect.MarkAlive;
+        return next with { Phase = PeerPhase.Beating, Due = DueAfter(next, e.At), ProbesSent = 0, IsStalled = false };
+    }
+
+    /// <summary>
+    /// Updates the pause and loss estimates. If the sequence continues after a silence, the host was paused (for example by live migration)
+    /// and may pause again. If numbers are missing, heartbeats were lost: a few to packet loss, or all of them to a link outage.
+    /// </summary>
+    private static PeerState UpdateEstimates(in PeerState s, long at, int lost)
+    {
+        var silence = at - s.LastHeartbeatAt;
+        var next = s.Pause > 0 && at - s.PausedAt > PauseRetention ? s with { Pause = 0 } : s;
+        if (s.ProbesSent > 1 && lost * HeartbeatInterval < silence / 2)
+            next = RecordPause(next, at);
+        if (lost > MaxMissedHeartbeats)
+            return next;
+        var loss = next.Loss;
+        for (var i = 0; i < lost; i++)
+            loss += (1 - loss) * LossWeight;
+        return next with { Loss = loss * (1 - LossWeight) };
+    }
+
+    private static PeerState RecordPause(in PeerState s, long at) =>
+        s with { Pause = Math.Max(s.Pause, Math.Min((at - s.LastHeartbeatAt) * 3 / 2, MaxPause)), PausedAt = at };
+
+    private static PeerState OnProbeReply(in PeerState s, in PeerEvent e, ref PeerEffect effect)
+    {
+        switch (s.Phase)
+        {
+            case PeerPhase.Unproven:
+                return s with { Phase = PeerPhase.Beating, Due = s.LastHeartbeatAt + SuspectTimeout(s) };
+            case PeerPhase.Asked or PeerPhase.Dead:
+                effect = s.IsStalled ? PeerEffect.None : s.HasClosed ? PeerEffect.End : PeerEffect.MarkStalled;
+                var next = s.Phase == PeerPhase.Dead ? RecordPause(s, e.At) : s;
+                return next with { Phase = PeerPhase.Stalled, Due = e.At + StallProbeInterval, ProbesSent = 0, IsStalled = true };
+            default:
+                return s;
+        }
+    }
+
+    private static PeerState OnTimeout(in PeerState s, long now, ref PeerEffect effect)
+    {
+        switch (s.Phase)
+        {
+            case PeerPhase.Unproven:
+                effect = PeerEffect.Probe;
+                return s with { Due = now - s.LastHeartbeatAt > StallTimeout ? long.MaxValue : now + InitialProbeInterval };
+            case PeerPhase.Stalled when now - s.LastHeartbeatAt > StallTimeout:
+                return s with { Phase = PeerPhase.Gone, Due = long.MaxValue };
+            case PeerPhase.Beating or PeerPhase.Stalled:
+                effect = PeerEffect.Probe;
+                return s with { Phase = PeerPhase.Asked, ProbesSent = 1, Due = now + ProbeTimeout };
+            case PeerPhase.Asked when s.ProbesSent < MaxProbes:
+                effect = PeerEffect.Probe;
+                return s with { ProbesSent = s.ProbesSent + 1, Due = now + ProbeTimeout };
+            case PeerPhase.Asked:
+                effect = PeerEffect.DeclareDead;
+                return s with { Phase = PeerPhase.Dead, Due = long.MaxValue };
+            default:
+                return s with { Due = long.MaxValue };
+        }
+    }
+}

@@ -1,0 +1,206 @@
+using HaActors.Net.Link;
+using HaActors.Net.Native;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Redundancy.Runtime;
+
+/// <summary>Handles interface changes and passes them to the state machines on those interfaces. Redundancy thread only.</summary>
+/// <param name="find">Queries the current state of an interface.</param>
+/// <param name="renewal">Renews the addresses that this node holds.</param>
+/// <param name="schedule">Runs an action on the redundancy thread after a delay.</param>
+internal sealed class LinkStateHandler(
+    VipTable vips, VipStepper stepper, VipLinks vipLinks, IBackgroundWork background, AddressRenewal renewal, Func<string, InterfaceInfo?> find, Action<TimeSpan, Action> schedule)
+{
+    // Queries fail while no file descriptor is available. One may be free after this delay.
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Handles an interface change. After lost notifications, refreshes all interfaces.</summary>
+    public void OnLinkNotice(in LinkNotice notice)
+    {
+        if (notice.Index == 0)
+        {
+            QueryWithRetry(RefreshAll);
+            return;
+        }
+
+        if (!notice.Removed.IsNone)
+        {
+            OnAddressRemoved(notice);
+            return;
+        }
+
+        foreach (var link in vips.Links)
+        {
+            if (notice.Index == link.Index && (notice.IsGone || HasMacChanged(link, notice.Mac)))
+                OnCaptureStopped(link);   // the capture may miss it: libpcap swallows the error if it checks before the removal is complete
+            else if (notice.Index == link.Index)
+                SetCarrier(link, notice.HasCarrier);
+        }
+
+        vipLinks.OnLinkNotice(notice);
+    }
+
+    /// <summary>Handles a port that stopped unexpectedly. A link that cannot receive adverts must not hold addresses.</summary>
+    public void OnCaptureStopped(EngineLink link)
+    {
+        if (link.IsCaptureStopped)
+            return;
+        Change(link, () => link.IsCaptureStopped = true);
+        background.ReopenPort(link);
+    }
+
+    /// <summary>
+    /// Installs a reopened port. Rechecks the carrier, which may have been lost since, with its notification already consumed.
+    /// </summary>
+    /// <param name="info">The interface at the time the port was opened.</param>
+    public void Restore(EngineLink link, InterfaceInfo info, ILinkPort port)
+    {
+        link.Port = port;
+        link.Accept(info);
+        foreach (var machine in vips.All)
+        {
+            if (machine.Link == link)
+                machine.UpdateFromInterface();
+        }
+
+        (link.IsCaptureStopped, link.HasCarrier) = (false, false);
+        QueryWithRetry(() => Refresh(link));
+    }
+
+    /// <summary>The link has IPv4 addresses of its own again. The previous source address is preferred.</summary>
+    public void OnV4Restored(EngineLink link, InterfaceInfo info) => OnV4Available(link, info.OwnV4.Contains(link.LostV4) ? link.LostV4 : info.OwnV4[0]);
+
+    /// <summary>The link has a source address for IPv4 adverts.</summary>
+    public void OnV4Available(EngineLink link, WireAddress source)
+    {
+        link.SetSource(source);
+        Resume(link, isV6: false);
+    }
+
+    /// <summary>
+    /// The link has lost the node's last IPv4 address, and with it the route for responses to clients. Other nodes must hold the VIPs until
+    /// <see cref="OnV4Restored"/>.
+    /// </summary>
+    public void OnV4Lost(EngineLink link)
+    {
+        link.LostV4 = link.SourceOf(v6: false);
+        foreach (var machine in vips.All)
+        {
+            if (machine.Link == link && !machine.Vip.IsV6)
+                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
+        }
+
+        link.SetSource(default);
+        foreach (var machine in vips.All)
+        {
+            if (machine.Link == link)
+                machine.UpdateFromInterface();
+        }
+    }
+
+    /// <summary>The link has source addresses for IPv6 adverts.</summary>
+    public void OnV6Available(EngineLink link, InterfaceInfo info)
+    {
+        link.UpdateAddresses(info);
+        Resume(link, isV6: true);
+    }
+
+    /// <summary>
+    /// Handles a removed address: one of the node's own, one held for a VIP, or one that the engine has just removed itself.
+    /// </summary>
+    private void OnAddressRemoved(in LinkNotice notice)
+    {
+        foreach (var link in vips.Links)
+        {
+            if (notice.Index == link.Index && link.IsOwn(notice.Removed))
+                background.CheckV4(link);
+        }
+
+        for (var slot = 0; slot < vips.BySlot.Count; slot++)
+        {
+            if (vips.BySlot[slot] is not { State.State: VipState.Master, HasAddresses: true } machine || !Holds(machine, notice))
+                continue;
+            // The next renewal restores it. Restoring it sooner would make "ip addr flush" fail after ten attempts.
+            if (renewal.IsWithinLifetime)
+                background.ReportAddressRemoved(machine, notice.Removed);
+        }
+    }
+
+    private static bool Holds(VipMachine machine, in LinkNotice notice)
+    {
+        foreach (var address in machine.Floating)
+        {
+            if (address.InterfaceIndex == notice.Index && address.Address == notice.Removed)
+                return true;
+        }
+
+        return false;
+    }
+
+    private void Resume(EngineLink link, bool isV6)
+    {
+        foreach (var machine in vips.All)
+        {
+            if (machine.Link != link || machine.Vip.IsV6 != isV6)
+                continue;
+            machine.UpdateFromInterface();
+            if (machine.CanRun)
+                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkUp));
+        }
+    }
+
+    /// <summary>Runs an interface query and retries until it succeeds.</summary>
+    private void QueryWithRetry(Action query)
+    {
+        try
+        {
+            query();
+        }
+        catch (LinuxException)
+        {
+            schedule(RetryDelay, () => QueryWithRetry(query));
+        }
+    }
+
+    private void RefreshAll()
+    {
+        foreach (var link in vips.Links)
+            Refresh(link);
+        vipLinks.OnLinkNotice(default);
+    }
+
+    private void Refresh(EngineLink link)
+    {
+        if (find(link.Name) is { } info && info.Index == link.Index && !HasMacChanged(link, info.Mac))
+            SetCarrier(link, info.HasCarrier);
+        else
+            OnCaptureStopped(link);
+    }
+
+    // The port's filter and the announcements use the MAC address, so both restart when it changes. Otherwise the kernel's own ARP replies
+    // would look like conflicts and be countered with the old address.
+    private static bool HasMacChanged(EngineLink link, MacAddress mac) => mac != default && mac != link.Mac;
+
+    private void SetCarrier(EngineLink link, bool carrier)
+    {
+        if (link.HasCarrier != carrier)
+            Change(link, () => link.HasCarrier = carrier);
+    }
+
+    private void Change(EngineLink link, Action change)
+    {
+        var before = link.IsUp;
+        change();
+        if (link.IsUp == before)
+            return;
+        if (link.IsUp)
+            background.ResetFailedNeighbours(link);
+        if (link.IsUp && vips.All.Any(machine => machine.Link == link && machine.Vip.IsV6))
+            background.FindLinkLocal(link);
+        foreach (var machine in link.ByVrid)
+        {
+            if (machine is { CanRun: true } || (machine is not null && !link.IsUp))
+                stepper.Step(machine, RedundancyEvent.Of(link.IsUp ? RedundancyEventKind.LinkUp : RedundancyEventKind.LinkDown));
+        }
+    }
+}

@@ -1,0 +1,78 @@
+namespace HaActors.Net.Redundancy.Runtime;
+
+/// <summary>
+/// Keeps the VIPs of a sync group (keepalived's vrrp_sync_group) on one node. If one cannot run here, the others leave the election too.
+/// None is taken over on a timeout while another one's owner is still advertising. Redundancy thread only.
+/// </summary>
+internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
+{
+    // Two links detect the same failure at slightly different times.
+    private static readonly long MinWait = Ticks.PerSecond / 200;
+
+    /// <summary>Checks whether all VIPs of each group can run. Call at the end of each pass.</summary>
+    public void Poll()
+    {
+        foreach (var group in vips.SyncGroups)
+        {
+            var unavailable = 0;
+            foreach (var machine in group)
+                unavailable += IsUnavailable(machine) ? 1 : 0;
+            foreach (var machine in group)
+            {
+                var isHeldBack = unavailable > (IsUnavailable(machine) ? 1 : 0);
+                if (isHeldBack != machine.IsHeldBack)
+                    SetHeldBack(machine, group, isHeldBack);
+            }
+        }
+    }
+
+    /// <summary>Makes a Backup whose owner is silent wait for the rest of its group. Returns true if the timer was restarted.</summary>
+    public bool TryDeferTakeover(VipMachine machine, long now)
+    {
+        if (machine.Vip.Together is null || machine.State is not { State: VipState.Backup, FastTakeoverReason: FastTakeoverReason.None or FastTakeoverReason.Succeeding, Master.IsNone: false })
+            return false;
+        foreach (var group in vips.SyncGroups)
+        {
+            if (Array.IndexOf(group, machine) < 0)
+                continue;
+            foreach (var other in group)
+            {
+                if (other == machine || !IsOwnerAlive(other, now))
+                    continue;
+                vips.Timers.Start(machine.Slot, RedundancyTimer.MasterDown, now + Math.Max(MinWait, (now - machine.LastAdvertAt) / 8));
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool IsOwnerAlive(VipMachine machine, long now)
+    {
+        if (machine.State is not { State: VipState.Backup, FastTakeoverReason: FastTakeoverReason.None, Master.IsNone: false } state)
+            return false;
+        var interval = machine.Link.IsPeerStalled(state.Master) ? machine.Parameters.Unthrottled(state.MasterAdverInterval) : state.MasterAdverInterval;
+        return (now - machine.LastAdvertAt) / Ticks.PerMicrosecond < machine.Parameters.MasterDown(state.Priority, interval) * 3 / 4;
+    }
+
+    private static bool IsUnavailable(VipMachine machine) => !machine.IsReady || machine.State is { State: VipState.Initialize, Cause: TransitionCause.AddressFailed };
+
+    private void SetHeldBack(VipMachine machine, VipMachine[] group, bool isHeldBack)
+    {
+        machine.IsHeldBack = isHeldBack;
+        if (isHeldBack)
+        {
+            foreach (var other in group)
+            {
+                if (other != machine && IsUnavailable(other))
+                    machine.Reason = $"{other.Vip.Name} cannot be here, and both are to be together";
+            }
+
+            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Fault));
+        }
+        else if (machine.CanRun)
+        {
+            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.FaultOver));
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using HaActors.Net.Model;
+
+namespace HaActors.Net.Redundancy.Runtime;
+
+/// <summary>Stores the current track results and applies them to the VIPs that reference them. Redundancy thread only.</summary>
+internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
+{
+    private readonly Dictionary<string, (TrackEffect Effect, string Detail)> _tracks = [];
+
+    public void Set(string track, TrackEffect effect, string detail)
+    {
+        var known = _tracks.TryGetValue(track, out var before) && before.Effect == effect;
+        _tracks[track] = (effect, detail);
+        if (known)
+            return;
+        foreach (var machine in vips.All)
+        {
+            if (!machine.IsClosing && machine.Vip.Track.Contains(track))
+                Apply(machine);
+        }
+    }
+
+    /// <summary>Applies all tracks of the VIP. A track without a result has no effect.</summary>
+    public void Apply(VipMachine machine, bool isPlanned = false)
+    {
+        var (weight, fault, worst) = (0, (string?)null, "");
+        foreach (var name in machine.Vip.Track)
+        {
+            if (!_tracks.TryGetValue(name, out var track))
+                continue;
+            weight += track.Effect.Priority;
+            if (track.Effect.Priority < 0)
+                worst = $"{name}: {track.Detail}";
+            if (track.Effect.IsFault)
+                fault ??= $"{name}: {track.Detail}";
+        }
+
+        if (weight != machine.TrackWeight)
+            machine.Reason = $"tracks add {weight} to the priority {machine.PlannedPriority}, {worst}";
+        machine.TrackWeight = weight;
+        if (fault is not null && !machine.IsFaulted)
+        {
+            machine.IsFaulted = true;
+            machine.Reason = fault;
+            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Fault));
+        }
+        else if (fault is null && machine.IsFaulted)
+        {
+            machine.IsFaulted = false;
+            if (machine.CanRun)
+                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.FaultOver));
+        }
+
+        stepper.Step(machine, RedundancyEvent.NewPriority(machine.EffectivePriority, isPlanned));
+    }
+}

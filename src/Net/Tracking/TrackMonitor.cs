@@ -1,0 +1,159 @@
+using System.Collections.Immutable;
+using HaActors.Net.Link;
+using HaActors.Net.Model;
+
+namespace HaActors.Net.Tracking;
+
+/// <summary>The states of all tracks, for status and reporting. Thread-safe.</summary>
+public interface ITrackMonitor
+{
+    /// <summary>
+    /// Reports the current state of every track and then every change, in order per track. Dispose the result to unsubscribe.
+    /// </summary>
+    IDisposable Subscribe(Action<TrackState> observer);
+
+    /// <summary>
+    /// Applies the tracks of a new configuration. Unchanged tracks keep running. Until its first probe, a changed track keeps its effect
+    /// and a new one has none.
+    /// </summary>
+    void Reconfigure(ImmutableArray<TrackSettings> tracks);
+}
+
+/// <summary>
+/// Runs all tracks of the node. Like the redundancy engine it outlives the actor system, because a fault must release an address even while
+/// the node is outside the cluster.
+/// </summary>
+public sealed class TrackMonitor : ITrackMonitor, IDisposable
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, TrackState> _states = [];
+    private readonly List<Action<TrackState>> _observers = [];
+    private readonly Dictionary<string, Tracker> _trackers = [];
+    private InterfaceMonitor? _interfaces;
+    private readonly TimeProvider _time;
+    private readonly Action<TrackState> _applyEffect;
+
+    /// <summary>An instance without tracks.</summary>
+    public static ITrackMonitor Empty { get; } = new TrackMonitor(TimeProvider.System, _ => { });
+
+    private TrackMonitor(TimeProvider time, Action<TrackState> applyEffect) => (_time, _applyEffect) = (time, applyEffect);
+
+    /// <summary>Starts probing. Interfaces are looked up in the calling thread's network namespace.</summary>
+    /// <param name="applyEffect">
+    /// Receives each new effect before any subscriber does, starting with that of a pending track. Must not block.
+    /// </param>
+    public static TrackMonitor Start(ImmutableArray<TrackSettings> tracks, TimeProvider time, Action<TrackState> applyEffect)
+    {
+        var board = new TrackMonitor(time, applyEffect);
+        board.Run(tracks, InitialEffect);
+        return board;
+    }
+
+    public void Reconfigure(ImmutableArray<TrackSettings> tracks)
+    {
+        foreach (var (name, tracker) in _trackers)
+        {
+            if (!tracks.Any(track => AreEqual(track, _states[name].Settings)))
+            {
+                tracker.Dispose();
+                _trackers.Remove(name);
+            }
+        }
+
+        _interfaces?.Dispose();
+        _interfaces = null;
+        lock (_gate)
+        {
+            foreach (var name in _states.Keys.Except(tracks.Select(track => track.Name)))
+                _states.Remove(name);
+        }
+
+        Run(tracks, track => _states.TryGetValue(track.Name, out var state) ? state.Effect : default);
+    }
+
+    public IDisposable Subscribe(Action<TrackState> observer)
+    {
+        lock (_gate)
+        {
+            foreach (var state in _states.Values)
+                observer(state);
+            _observers.Add(observer);
+        }
+
+        return new Subscription(() =>
+        {
+            lock (_gate)
+                _observers.Remove(observer);
+        });
+    }
+
+    public void Dispose()
+    {
+        foreach (var tracker in _trackers.Values)
+            tracker.Dispose();
+        _interfaces?.Dispose();
+    }
+
+    private void Run(ImmutableArray<TrackSettings> tracks, Func<TrackSettings, TrackEffect> before)
+    {
+        foreach (var track in tracks.Where(track => !_trackers.ContainsKey(track.Name)))
+        {
+            Set(new TrackState(track, true, before(track), "first look", _time.GetTimestamp()));
+            if (track.Target is not InterfaceTarget)
+                _trackers[track.Name] = new Tracker(track, TrackProbes.Of(track, _time), _time, (effect, detail) => Set(track, effect, detail));
+        }
+
+        var interfaces = tracks.Where(track => track.Target is InterfaceTarget).ToArray();
+        if (interfaces.Length > 0)
+        {
+            var watched = interfaces.Select(track => (
+                ((InterfaceTarget)track.Target).Interface,
+                (Action<bool, string>)((carrier, detail) => Set(track, TrackEffect.Of(track, carrier != track.Reverse), detail))));
+            _interfaces = new InterfaceMonitor(watched, InterfaceInfo.Find);
+        }
+    }
+
+    /// <summary>Compares lists by content.</summary>
+    private static bool AreEqual(TrackSettings a, TrackSettings b) =>
+        a with { Target = b.Target } == b
+        && (a.Target, b.Target) switch
+        {
+            (ScriptTarget one, ScriptTarget other) => one.Timeout == other.Timeout
+                && one.Program.Arguments.SequenceEqual(other.Program.Arguments)
+                && one.Program with { Arguments = other.Program.Arguments } == other.Program,
+            _ => a.Target == b.Target,
+        };
+
+    /// <summary>The effect of a track until its first probe completes.</summary>
+    private static TrackEffect InitialEffect(TrackSettings track) =>
+        track.Weight == 0 ? new TrackEffect(true, 0)
+        : track.InitFail && track.Target is not FileTarget ? TrackEffect.Of(track, passed: false)
+        : default;
+
+    private void Set(TrackSettings track, TrackEffect effect, string detail)
+    {
+        lock (_gate)
+        {
+            // A probe from a previous configuration may still be running.
+            if (!_states.TryGetValue(track.Name, out var before) || !ReferenceEquals(before.Settings, track))
+                return;
+            if (before.Effect != effect || before.IsPending || before.Detail != detail)
+                Set(new TrackState(track, false, effect, detail, before.Effect == effect ? before.Timestamp : _time.GetTimestamp()));
+        }
+    }
+
+    private void Set(TrackState state)
+    {
+        lock (_gate)
+        {
+            _states[state.Name] = state;
+            _applyEffect(state);
+            _observers.ForEach(observer => observer(state));
+        }
+    }
+
+    private sealed class Subscription(Action end) : IDisposable
+    {
+        public void Dispose() => end();
+    }
+}

@@ -1,0 +1,113 @@
+using System.Buffers.Binary;
+
+namespace HaActors.Net.Wire;
+
+/// <summary>
+/// The heartbeat that each node sends on its segment about forty times a second. It is an Ethernet frame of type 0x88b5 (IEEE 802, "Local
+/// Experimental EtherTypes"), sent to a locally administered group address or to the only peer. Routers, VRRP and CARP peers and other
+/// hosts therefore never see an unknown packet in one of their protocols, and their NICs drop it. No packet filter blocks it, and switches
+/// learn only the sender's own MAC address from it. Reading and writing do not allocate.
+/// </summary>
+public readonly ref struct Heartbeat
+{
+    /// <summary>IEEE 802 Local Experimental EtherType 1 (linux/if_ether.h ETH_P_802_EX1).</summary>
+    public const ushort EtherType = 0x88b5;
+
+    /// <summary>Additional addresses of a node are omitted.</summary>
+    public const int MaxAddresses = 16;
+
+    /// <summary>In bytes.</summary>
+    public const int MaxFrameLength = EthernetHeader.Size + HeaderSize + MaxAddresses * WireAddress.V6Size;
+
+    private const ushort Magic = 0x4841;        // "HA", because other software may use the same EtherType
+    private const byte Version = 1;
+    private const int HeaderSize = 26;
+
+    /// <summary>The locally administered group address on which all nodes listen.</summary>
+    public static readonly MacAddress Group = new(0x0348_4142_4541);
+
+    /// <summary>Identifies the sender's cluster.</summary>
+    public ulong Cluster { get; private init; }
+
+    /// <summary>Changes each time the sender starts.</summary>
+    public ulong Incarnation { get; private init; }
+
+    /// <summary>The heartbeat counter. It increases by one per heartbeat sent, so a paused host continues with the next number.</summary>
+    public uint Sequence { get; private init; }
+
+    /// <summary>Changes whenever the sender wants the Masters to advertise.</summary>
+    public byte AdvertRequestId { get; private init; }
+
+    /// <summary>The sender's own addresses on the segment in network order, IPv4 first; a view of the frame.</summary>
+    private ReadOnlySpan<byte> Addresses { get; init; }
+
+    private int CountV4 { get; init; }
+
+    /// <summary>How many addresses it carries.</summary>
+    public int Count => CountV4 + (Addresses.Length - CountV4 * WireAddress.V4Size) / WireAddress.V6Size;
+
+    /// <summary>One of the sender's addresses.</summary>
+    public WireAddress this[int index] => WireAddress.Read(index < CountV4
+        ? Addresses.Slice(index * WireAddress.V4Size, WireAddress.V4Size)
+        : Addresses.Slice(CountV4 * WireAddress.V4Size + (index - CountV4) * WireAddress.V6Size, WireAddress.V6Size));
+
+    /// <summary>Writes a complete frame. Only the fields set by <see cref="Update"/> change between heartbeats.</summary>
+    /// <returns>Length of the frame.</returns>
+    public static int Write(Span<byte> frame, MacAddress source, ulong cluster, ulong incarnation, ReadOnlySpan<WireAddress> addresses)
+    {
+        new EthernetHeader(Group, source, EtherType).Write(frame);
+        var heartbeat = frame[EthernetHeader.Size..];
+        BinaryPrimitives.WriteUInt16BigEndian(heartbeat, Magic);
+        heartbeat[2] = Version;
+        BinaryPrimitives.WriteUInt64BigEndian(heartbeat[4..], cluster);
+        BinaryPrimitives.WriteUInt64BigEndian(heartbeat[12..], incarnation);
+        var length = HeaderSize;
+        (heartbeat[24], heartbeat[25]) = (0, 0);
+        foreach (var isV4 in (ReadOnlySpan<bool>)[true, false])
+        {
+            foreach (var address in addresses)
+            {
+                if (address.IsNone || address.IsV4 != isV4 || heartbeat[24] + heartbeat[25] == MaxAddresses)
+                    continue;
+                length += address.Write(heartbeat[length..]);
+                heartbeat[isV4 ? 24 : 25]++;
+            }
+        }
+
+        Update(frame, 0, 0, Group);
+        return EthernetHeader.Size + length;
+    }
+
+    /// <summary>Updates a written frame for the next heartbeat.</summary>
+    /// <param name="receiver"><see cref="Group"/>, or one node.</param>
+    public static void Update(Span<byte> frame, uint sequence, byte advertRequestId, MacAddress receiver)
+    {
+        receiver.Write(frame);
+        BinaryPrimitives.WriteUInt32BigEndian(frame[(EthernetHeader.Size + 20)..], sequence);
+        frame[EthernetHeader.Size + 3] = advertRequestId;
+    }
+
+    /// <summary>Reads a frame; false if it is not a heartbeat.</summary>
+    public static bool TryRead(ReadOnlySpan<byte> frame, out Heartbeat heartbeat)
+    {
+        heartbeat = default;
+        if (!EthernetHeader.TryRead(frame, out var ethernet) || ethernet.EtherType != EtherType)
+            return false;
+        var data = frame[EthernetHeader.Size..];
+        if (data.Length < HeaderSize || BinaryPrimitives.ReadUInt16BigEndian(data) != Magic || data[2] != Version)
+            return false;
+        var addresses = data[24] * WireAddress.V4Size + data[25] * WireAddress.V6Size;
+        if (data[24] + data[25] > MaxAddresses || data.Length < HeaderSize + addresses)
+            return false;
+        heartbeat = new Heartbeat
+        {
+            Cluster = BinaryPrimitives.ReadUInt64BigEndian(data[4..]),
+            Incarnation = BinaryPrimitives.ReadUInt64BigEndian(data[12..]),
+            Sequence = BinaryPrimitives.ReadUInt32BigEndian(data[20..]),
+            AdvertRequestId = data[3],
+            CountV4 = data[24],
+            Addresses = data.Slice(HeaderSize, addresses),
+        };
+        return true;
+    }
+}

@@ -1,0 +1,114 @@
+using Akka.Actor;
+using HaActors.Actors.Health;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Tests.Cluster;
+using HaActors.Actors.Traffic;
+using HaActors.Net.Health;
+using HaActors.Net.Health.Schedule;
+using HaActors.Net.Model;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Health;
+
+/// <summary>When a large site starts, VIPs are assigned before the first probes run, except for one sample server per backend.</summary>
+public sealed class StartupSampleProbeTests : ActorTest
+{
+    private const int Many = 1001;
+
+    private static readonly NodeTimings LongSampleTimeout = Timings with { DeferredChecksTimeout = TestTimeout * 4 };
+    private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(2)) with { Backends = [BackendOf(Many)] };
+
+    [Fact]
+    public async Task Other_servers_are_probed_when_every_address_has_an_owner()
+    {
+        var health = Start(HealthSupervisor.Props(Settings, Services.Health, LongSampleTimeout));
+        Assert.True(Expect<HealthMessages.ServerChecked>() is { Server: "s0", State: HealthState.Up, IsSample: true });
+
+        health.Tell(Snapshots.Of(2).Owning("h2", "v1"));
+        await UntilAsync(() => Probes.CountOf("s0") > 1);
+        Assert.Equal(0, Probes.CountOf("s1"));
+
+        health.Tell(Snapshots.Of(2).Owning("h2", "v1").WithExternalMaster("h1", "v2", "10.77.0.9"));
+        Assert.False(LastServerResult().IsSample);
+    }
+
+    [Fact]
+    public void Other_servers_are_probed_immediately_if_the_sample_fails()
+    {
+        Probes.Set("s0", ProbeCode.L4CON);
+
+        Start(HealthSupervisor.Props(Settings, Services.Health, LongSampleTimeout));
+
+        Assert.Equal(HealthState.Up, LastServerResult().State);
+    }
+
+    [Fact]
+    public void Other_servers_do_not_wait_for_ever_for_an_address_without_owner()
+    {
+        Start(HealthSupervisor.Props(Settings, Services.Health, Timings with { DeferredChecksTimeout = TimeSpan.FromMilliseconds(50) }));
+
+        Assert.Equal(HealthState.Up, LastServerResult().State);
+    }
+
+    [Fact]
+    public void Checks_restarted_after_a_fault_take_no_sample()
+    {
+        var backend = BackendOf(2);
+        var checks = Start(HealthCheckActor.Props(backend, [.. backend.Servers.Select(server => new HealthCheckActor.CheckedServer(server, default))], Services.Health, takesSample: true));
+
+        checks.Tell(new ServerCheck.ProbeReport("unknown", 0, new CheckReport(HealthState.Up, default)));
+
+        Assert.Equal(HealthState.Up, Expect<HealthMessages.ServerChecked>(result => result.Server == "s1").State);
+    }
+
+    [Theory]
+    [InlineData(Many - 1, 2, false)]
+    [InlineData(Many, 0, false)]
+    [InlineData(Many, 2, true)]
+    public void Sampling_is_skipped_with_few_servers_without_vips_or_after_startup(int servers, int vips, bool knowsOne)
+    {
+        var backend = BackendOf(servers);
+        if (knowsOne)
+            Services.HealthStates.Set(backend.Servers[0], Passed("s0"));
+
+        Start(HealthSupervisor.Props(Settings with { Vips = Samples.Vips(vips), Backends = [backend] }, Services.Health, LongSampleTimeout));
+
+        Assert.False(Expect<HealthMessages.ServerChecked>(result => result.Server == "s1").IsSample);
+    }
+
+    [Fact]
+    public void Sample_server_does_not_receive_all_traffic()
+    {
+        var actor = Start(BackendActor.Props(BackendOf(30), Settings.Node, Services.Traffic, isNew: true));
+
+        actor.Tell(Passed("s0") with { IsSample = true });
+        Expect<HealthMessages.BackendChanged>(changed => changed.Servers[0].State == HealthState.Up);
+        Assert.Equal(30, Assert.Single(DataPlane.AllPools).Servers.Length);
+
+        actor.Tell(Passed("s1"));
+        Expect<HealthMessages.BackendChanged>(changed => changed.Servers[1].State == HealthState.Up);
+        Assert.Equal(["s0", "s1"], DataPlane.Pools["app"].Servers.Select(server => server.Name));
+    }
+
+    [Fact]
+    public void Sample_server_does_not_receive_all_traffic_after_a_reload()
+    {
+        Start(HealthSupervisor.Props(Settings, Services.Health, LongSampleTimeout));
+        Expect<HealthMessages.ServerChecked>();
+
+        Start(BackendActor.Props(Settings.Backends[0], Settings.Node, Services.Traffic));
+
+        Assert.Equal(HealthState.Up, Expect<HealthMessages.BackendChanged>().Servers[0].State);
+        Assert.Empty(DataPlane.AllPools);
+    }
+
+    private static BackendSettings BackendOf(int servers) => Samples.Backend with
+    {
+        Check = Samples.Check with { Inter = TimeSpan.FromMilliseconds(500), Timeout = TestTimeout },
+        Servers = [.. Enumerable.Range(0, servers).Select(i => new ServerSettings($"s{i}", "10.0.0.5", 80 + i, 100, false))],
+    };
+
+    private static HealthMessages.ServerChecked Passed(string server) => new("app", server, HealthState.Up, new ProbeResult(ProbeCode.L4OK, "", TimeSpan.Zero), default);
+
+    private HealthMessages.ServerChecked LastServerResult() => Expect<HealthMessages.ServerChecked>(result => result.Server == $"s{Many - 1}");
+}

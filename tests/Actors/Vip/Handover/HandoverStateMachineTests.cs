@@ -1,0 +1,363 @@
+using HaActors.Actors.Vip.Handover;
+using static HaActors.Actors.Vip.Handover.HandoverEffect;
+using static HaActors.Actors.Vip.Handover.HandoverEvent;
+
+namespace HaActors.Actors.Tests.Vip.Handover;
+
+public sealed class HandoverStateMachineTests
+{
+    private static readonly NodeRoute ToH1 = new("h1", "10.77.0.11", "");
+    private static readonly NodeRoute ToH2 = new("h2", "10.77.0.12", "");
+
+    private HandoverState _state = HandoverState.Initial;
+
+    [Fact]
+    public void New_owner_waits_for_the_owner_and_redirects_existing_connections_to_it()
+    {
+        Assert.Equal(
+            [new SendRequest("h1", 1), new StartTimer(new ReplyOverdue(1)), new StartTimer(new TakingTimedOut(1))], Step(new TakeRequested("h1", false)));
+        Assert.Equal([new Redirect(1, ToH1, IsOwner: false)], Step(new OwnerReplied(1, ToH1)));
+        Assert.Equal([new StartTimer(new TakingTimedOut(1)), new Proceed(null)], Step(new Routed(1, true)));
+        Assert.Equal([new BroadcastTaken(null)], Step(new BecameMaster(false)));
+        Assert.Equal([new StopRedirect()], Step(new PreviousOwnerDone("h1", null)));
+        Assert.Equal(HandoverState.Initial with { IsMaster = true, Attempts = 1 }, _state);
+    }
+
+    [Fact]
+    public void Owner_keeps_connections_from_before_its_reply_until_two_counts_are_zero()
+    {
+        Step(new BecameMaster(false));
+        Assert.Equal([new Keep(7)], Step(new HandoverRequested(7, "h2")));
+        Assert.Equal([new SendReply("h2", 7, ToH1), new StartTimer(new KeepingTimedOut(7))], Step(new Kept(7, ToH1)));
+        Assert.Equal([new StartTimer(new DrainTimedOut(7)), new Count(7)], Step(new LeftMaster()));
+        Assert.Equal([new Count(7)], Step(new Counted(7, 0)));
+        Assert.Equal([new BroadcastKeepingEnded(null), new StopKeeping(false)], Step(new Counted(7, 0)).Where(effect => effect is not Log));
+        Assert.Null(_state.Keeping);
+    }
+
+    [Fact]
+    public void Unknown_connections_are_redirected_to_an_owner_outside_the_cluster()
+    {
+        Assert.Equal([new Redirect(0, ToH1, IsOwner: false)], Step(new OwnerReplied(0, ToH1)));
+        Assert.Equal([new BroadcastTaken(ToH1)], Step(new BecameMaster(false)));
+        Assert.Equal([new StopRedirect()], Step(new PreviousOwnerDone("h1", null)));
+        // This node already has the address, and took it from a different node.
+        Assert.Empty(Step(new OwnerReplied(0, ToH2)));
+    }
+
+    [Fact]
+    public void New_owner_repeats_its_request_until_it_gets_a_reply()
+    {
+        Step(new TakeRequested("h1", false));
+        Assert.Equal([new SendRequest("h1", 1), new StartTimer(new ReplyOverdue(1))], Step(new ReplyOverdue(1)));
+        Step(new OwnerReplied(1, ToH1));
+        Assert.Empty(Step(new ReplyOverdue(1)));
+    }
+
+    [Fact]
+    public void Repeated_request_is_idempotent()
+    {
+        Step(new BecameMaster(false));
+        Step(new HandoverRequested(7, "h2"));
+        Assert.Empty(Step(new HandoverRequested(7, "h2")));
+        var reply = Step(new Kept(7, ToH1));
+        Assert.Equal(reply, Step(new HandoverRequested(7, "h2")));
+        // A different node, or a new attempt by the same node, needs a new preparation.
+        Assert.Equal([new Keep(7)], Step(new HandoverRequested(7, "h3")));
+        Assert.Equal([new Keep(8)], Step(new HandoverRequested(8, "h3")));
+    }
+
+    [Fact]
+    public void Route_to_the_current_owner_survives_when_kept_connections_end_during_a_return()
+    {
+        // This node is h1, with a route to h0 from an earlier move. h2 took the address and gives it back.
+        var toH0 = new NodeRoute("h0", "10.77.0.10", "");
+        Prepare(toH0);
+        Step(new BecameMaster(false));
+        Step(new HandoverRequested(1, "h2"));
+        Step(new Kept(1, ToH1));
+        Step(new LeftMaster());
+        Prepare(ToH2);
+
+        Step(new Counted(1, 0));
+        var effects = Step(new Counted(1, 0));
+
+        Assert.Equal([new BroadcastKeepingEnded(toH0), new StopKeeping(false)], effects.Where(effect => effect is not Log));
+        Assert.Equal(ToH2, _state.Route);
+        Assert.Equal([new BroadcastTaken(null)], Step(new BecameMaster(false)));
+        Assert.Equal(ToH2, _state.Route);
+    }
+
+    [Fact]
+    public void Previous_owner_keeps_connections_until_the_drain_timeout()
+    {
+        PrepareToGive();
+        Step(new LeftMaster());
+        Assert.Contains(new Count(1), Step(new Counted(1, 3)));
+        Assert.Contains(new Count(1), Step(new Counted(1, 2)));
+        Assert.Contains(new StopKeeping(Abort: true), Step(new DrainTimedOut(1)));
+        Assert.Null(_state.Keeping);
+    }
+
+    [Fact]
+    public void Owner_stops_keeping_if_the_takeover_times_out()
+    {
+        PrepareToGive();
+        Assert.Contains(new StopKeeping(Abort: false), Step(new KeepingTimedOut(1)));
+        Assert.Null(_state.Keeping);
+    }
+
+    [Fact]
+    public void Temporary_owner_notifies_the_silent_new_owner_when_keeping_ends()
+    {
+        PrepareToGive();
+        Step(new LeftMaster());
+        Step(new BecameMaster(true));
+        Assert.Empty(Step(new KeepingTimedOut(1)));
+        Step(new LeftMaster());
+        Step(new Counted(1, 0));
+        Assert.Contains(new BroadcastKeepingEnded(null), Step(new Counted(1, 0)));
+
+        PrepareToGive();
+        Step(new LeftMaster());
+        Step(new BecameMaster(true));
+        Assert.Equal([new BroadcastKeepingEnded(null), new StopKeeping(Abort: false)], Step(new DrainTimedOut(_state.Keeping!.Attempt)));
+    }
+
+    [Fact]
+    public void Previous_owner_stops_keeping_when_it_takes_the_address_back()
+    {
+        PrepareToGive();
+        Step(new LeftMaster());
+        Assert.Contains(new StopKeeping(Abort: false), Step(new BecameMaster(false)));
+        Assert.Null(_state.Keeping);
+        Assert.Empty(Step(new Counted(1, 0)));
+    }
+
+    [Fact]
+    public void Temporary_owner_resumes_keeping_when_the_silent_new_owner_returns()
+    {
+        PrepareToGive();
+        Step(new LeftMaster());
+        Step(new Counted(1, 3));
+        Assert.Equal([new BroadcastTaken(null)], Step(new BecameMaster(OwnerDied: true)));
+        Assert.Empty(Step(new Counted(1, 0)));
+        Assert.Equal([new Keep(1), new StartTimer(new DrainTimedOut(1)), new Count(1)], Step(new LeftMaster()));
+        Assert.Contains(new Count(1), Step(new Counted(1, 3)));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Owner_stops_keeping_if_the_silent_new_owner_does_not_return(bool isLost)
+    {
+        PrepareToGive();
+        Step(new LeftMaster());
+        Step(new BecameMaster(OwnerDied: true));
+        Assert.Contains(new StopKeeping(Abort: false), Step(isLost ? new NodeLost("h2") : new DrainTimedOut(1)));
+        Assert.Null(_state.Keeping);
+    }
+
+    [Fact]
+    public void Restarted_new_owner_repeats_its_pending_step()
+    {
+        Step(new TakeRequested("h1", false));
+        Assert.Equal([new SendRequest("h1", 1)], Step(new Resumed()));
+        Step(new OwnerReplied(1, ToH1));
+        Assert.Equal([new Redirect(1, ToH1, IsOwner: false)], Step(new Resumed()));
+        Step(new Routed(1, true));
+        Assert.Empty(Step(new Resumed()));
+    }
+
+    [Fact]
+    public void Restarted_owner_resumes_keeping_and_counting()
+    {
+        PrepareToGive();
+        Assert.Equal([new Keep(1)], Step(new Resumed()));
+        Step(new LeftMaster());
+        Assert.Equal([new Count(1)], Step(new Resumed()));
+    }
+
+    [Fact]
+    public void Removed_vip_aborts_its_kept_connections()
+    {
+        PrepareToGive();
+        Step(new LeftMaster());
+        Assert.Equal([new BroadcastKeepingEnded(null), new StopKeeping(Abort: true)], Step(new Abandoned()).Where(effect => effect is not Log));
+        Assert.Null(_state.Keeping);
+    }
+
+    [Fact]
+    public void Vip_removed_during_a_return_move_leaves_no_route()
+    {
+        PrepareToGive();
+        Step(new LeftMaster());
+        Prepare(ToH2);
+        Assert.Contains(new StopRedirect(), Step(new Abandoned()));
+        Assert.Null(_state.Route);
+    }
+
+    [Fact]
+    public void Non_owner_replies_immediately_without_a_route() =>
+        Assert.Equal([new SendReply("h2", 3, null)], Step(new HandoverRequested(3, "h2")));
+
+    [Theory]
+    [InlineData("silent", false)]
+    [InlineData("unable", true)]
+    [InlineData("not the owner", false)]
+    [InlineData("lost", false)]
+    [InlineData("unroutable", true)]
+    [InlineData("slow", false)]
+    public void Failed_preparation_allows_a_plain_move_only_if_a_system_cannot_keep_connections(string failure, bool isAgreed)
+    {
+        Step(new TakeRequested("h1", false));
+        if (failure is "unroutable" or "slow")
+            Step(new OwnerReplied(1, ToH1));
+
+        var effects = Step(failure switch
+        {
+            "silent" or "slow" => new TakingTimedOut(1),
+            "unable" => new OwnerReplied(1, null),
+            "not the owner" => new NotOwner(1),
+            "lost" => new NodeLost("h1"),
+            _ => new Routed(1, false),
+        });
+
+        Assert.Contains(new Proceed(null, isAgreed), effects);
+        Assert.Equal((null, null), (_state.Taking, _state.Route));
+    }
+
+    [Fact]
+    public void No_request_is_sent_for_a_vip_without_an_owner() => Assert.Equal([new Proceed(null, IsAgreed: false)], Step(new TakeRequested(null, false)));
+
+    [Fact]
+    public void Offer_is_answered_when_the_preparation_is_done()
+    {
+        Step(new TakeRequested("h1", true));
+        Step(new OwnerReplied(1, ToH1));
+        Assert.Contains(new Proceed("h1"), Step(new Routed(1, true)));
+    }
+
+    [Fact]
+    public void Replies_to_an_earlier_attempt_are_ignored()
+    {
+        Step(new TakeRequested("h1", false));
+        Step(new TakingTimedOut(1));
+        Step(new TakeRequested("h1", false));
+        Assert.Empty(Step(new OwnerReplied(1, ToH1)));
+        Assert.Empty(Step(new Routed(1, true)));
+        Assert.Empty(Step(new TakingTimedOut(1)));
+    }
+
+    [Fact]
+    public void Redirect_is_removed_if_the_owner_dies_before_the_move()
+    {
+        Prepare(ToH1);
+        Assert.Contains(new StopRedirect(), Step(new BecameMaster(OwnerDied: true)));
+        Assert.Null(_state.Route);
+    }
+
+    [Fact]
+    public void Owner_stops_keeping_if_the_new_owner_dies_before_the_move()
+    {
+        Step(new BecameMaster(false));
+        Step(new HandoverRequested(1, "h2"));
+        Assert.Empty(Step(new NodeLost("h3")));
+        Assert.Equal([new StopKeeping(Abort: false)], Step(new NodeLost("h2")));
+        Assert.Empty(Step(new Kept(1, ToH1)));
+        Assert.Null(_state.Keeping);
+    }
+
+    [Fact]
+    public void Previous_owner_keeps_its_connections_if_the_new_owner_dies_after_the_move()
+    {
+        Step(new BecameMaster(false));
+        Step(new HandoverRequested(1, "h2"));
+        Step(new Kept(1, ToH1));
+        Step(new LeftMaster());
+        Assert.Empty(Step(new NodeLost("h2")));
+        Assert.NotNull(_state.Keeping);
+    }
+
+    [Fact]
+    public void Move_that_does_not_happen_is_undone()
+    {
+        Prepare(ToH1);
+        Assert.Contains(new StopRedirect(), Step(new TakingTimedOut(1)));
+        Assert.Equal((null, null), (_state.Taking, _state.Route));
+    }
+
+    [Fact]
+    public void Chain_of_moves_is_shortened_when_the_one_in_the_middle_has_nothing_left()
+    {
+        // This node is h3; h2 forwards to h1.
+        Prepare(ToH2);
+        Step(new BecameMaster(false));
+        Assert.Equal([new Redirect(0, ToH1, IsOwner: true)], Step(new PreviousOwnerDone("h2", ToH1)));
+        Assert.Equal(ToH1, _state.Route);
+    }
+
+    [Fact]
+    public void Middle_of_a_chain_reports_its_next_hop_when_keeping_ends()
+    {
+        Prepare(ToH1);
+        Step(new BecameMaster(false));
+        Step(new HandoverRequested(1, "h3"));
+        Step(new Kept(1, ToH2));
+        Step(new LeftMaster());
+        Step(new Counted(1, 0));
+        var effects = Step(new Counted(1, 0));
+        Assert.Contains(new BroadcastKeepingEnded(ToH1), effects);
+        Assert.Contains(new StopRedirect(), effects);
+    }
+
+    [Fact]
+    public void Taking_a_vip_back_gives_the_previous_owner_a_new_next_hop()
+    {
+        // This node is h2 and forwarded to h1. h3 took the address and forwards to h2, which takes it back.
+        Prepare(ToH1);
+        Step(new BecameMaster(false));
+        Step(new HandoverRequested(1, "h3"));
+        Step(new Kept(1, ToH2));
+        Step(new LeftMaster());
+        var route = new NodeRoute("h3", "10.77.0.13", "");
+        Step(new TakeRequested("h3", false));
+        Step(new OwnerReplied(2, route));
+        Step(new Routed(2, true));
+
+        var effects = Step(new BecameMaster(false));
+
+        Assert.Contains(new BroadcastTaken(ToH1), effects);
+        Assert.Contains(new StopKeeping(Abort: false), effects);
+        Assert.Equal(route, _state.Route);
+    }
+
+    [Fact]
+    public void Address_lost_without_a_plan_leaves_no_route()
+    {
+        Prepare(ToH1);
+        Step(new BecameMaster(false));
+        Assert.Equal([new StopRedirect()], Step(new LeftMaster()));
+        Assert.Null(_state.Route);
+    }
+
+    private void Prepare(NodeRoute route)
+    {
+        Step(new TakeRequested(route.Node, false));
+        Step(new OwnerReplied(_state.Attempts, route));
+        Step(new Routed(_state.Attempts, true));
+    }
+
+    private void PrepareToGive()
+    {
+        Step(new BecameMaster(false));
+        Step(new HandoverRequested(1, "h2"));
+        Step(new Kept(1, ToH1));
+    }
+
+    private HandoverEffect[] Step(HandoverEvent happened)
+    {
+        (_state, var effects) = HandoverStateMachine.Step(_state, happened);
+        return [.. effects];
+    }
+}

@@ -1,0 +1,27 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Vip;
+
+namespace HaActors.Actors.Tests.Vip;
+
+public sealed class RankPreferenceTests
+{
+    private static readonly VipRanking Ranking = new(["h1", "h2", "h3"], "test");
+
+    [Fact]
+    public void First_ranked_node_has_the_priority_of_the_second_until_the_move_is_prepared()
+    {
+        var first = RankPreference.Planned(Plan.None, Ranking, "h1");
+
+        // With a higher priority it would take the VIP unprepared; with a lower one it would lose a VIP that it has just acquired.
+        Assert.Equal(RankPreference.Planned(Plan.None, Ranking, "h2").Priority, first.UntilPrepared);
+    }
+
+    [Fact]
+    public void Owner_that_is_not_first_is_above_all_but_the_first_until_it_is_relieved()
+    {
+        var owner = RankPreference.Planned(Plan.None, Ranking, "h3");
+
+        Assert.True(owner.WhileMaster < RankPreference.Planned(Plan.None, Ranking, "h1").Priority);
+        Assert.True(owner.WhileMaster > RankPreference.Planned(Plan.None, Ranking, "h2").Priority);
+    }
+}

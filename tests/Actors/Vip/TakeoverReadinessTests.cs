@@ -1,0 +1,40 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Tests.Cluster;
+using HaActors.Actors.Vip;
+using HaActors.Net.Model;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Vip;
+
+/// <summary>When a node leaves a VIP with its current owner for now, although the plan assigns the VIP to the node.</summary>
+public sealed class TakeoverReadinessTests
+{
+    private static readonly VipSettings Vip = Samples.Vip("v1") with { Requires = ["app"] };
+
+    [Theory]
+    [InlineData("up", "up", null)]
+    [InlineData("going-down", "up", "app")]
+    [InlineData("down", "up", "app")]
+    [InlineData("starting", "up", "app")]
+    [InlineData("down", "going-down", null)]
+    [InlineData("down", "down", null)]
+    public void Node_waits_while_only_the_owner_reaches_a_server(string here, string atOwner, string? missingBackend) =>
+        Assert.Equal(missingBackend, MissingBackendOf(SnapshotWith(here, atOwner)));
+
+    [Fact]
+    public void Node_does_not_wait_for_an_owner_that_is_to_give_the_vip_up() =>
+        Assert.Null(MissingBackendOf(SnapshotWith("down", "up").Reporting("h2", report => report with { Drained = true })));
+
+    [Fact]
+    public void Node_does_not_wait_for_a_vip_without_an_owner() => Assert.Null(MissingBackendOf(SnapshotWith("down", "up").Owning("h2")));
+
+    private static string? MissingBackendOf(ClusterSnapshot snapshot) => TakeoverReadiness.FindUnreadyBackend(Vip, Samples.Settings("h1", [Vip]), snapshot);
+
+    /// <summary>h2 owns the VIP.</summary>
+    private static ClusterSnapshot SnapshotWith(string here, string atOwner) =>
+        Snapshots.Of(2).Owning("h2", "v1").With(HealthReportOf("h1", here)).With(HealthReportOf("h2", atOwner));
+
+    private static ClusterMessages.HealthReport HealthReportOf(string node, string state) =>
+        new(node, 1, 1, "app", [new ClusterMessages.ServerHealth("s1", "down", "", "", 0, 0), new ClusterMessages.ServerHealth("s2", state, "", "", 0, 0)]);
+}

@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+
+namespace HaActors.Cluster.Tests;
+
+public sealed class PlacementStabilityTests
+{
+    [Fact]
+    public async Task Leader_crash_moves_only_its_own_vips_and_keeps_pins()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(3);
+        var leader = await cluster.LeaderAsync();
+        var others = cluster.RunningNodes.Select(node => node.Name).Where(name => name != leader).ToList();
+        var pinned = (await cluster.AgreedVipsAsync()).Rows.First(row => row.Owner == others[0]).Name;
+        Assert.True((await cluster[others[1]].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(pinned, others[1]))).Accepted);
+        await TestCluster.UntilAsync(() => cluster.Lan.Owners[pinned] == others[1] && cluster.Imbalance() == 0, "the pin is in force");
+        await cluster.AgreedVipsAsync();
+        var before = cluster.Lan.Takeovers.Length;
+
+        await cluster.CrashAsync(leader);
+        await TestCluster.UntilAsync(
+            async () => (await cluster.AgreedVipsAsync()).Rows.All(row => !row.Ranking.Contains(leader)), "the new leader has planned");
+
+        Assert.Equal(2, cluster.Lan.Takeovers.Length - before);
+        var released = await cluster[others[0]].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.ReleaseVip(pinned));
+        Assert.True(released.Accepted, released.Text);
+    }
+
+    [Fact]
+    public async Task Rebalancing_moves_at_most_max_moves_per_plan()
+    {
+        await using var cluster = new TestCluster
+        {
+            Placement = new PlacementSettings
+            {
+                HoldDown = TimeSpan.FromMilliseconds(100),
+                MaxMoves = 1,
+                MoveInterval = TimeSpan.FromMilliseconds(500),
+            },
+        };
+        await cluster.StartAsync(2);
+        await cluster.AgreedVipsAsync();
+        var before = cluster.Lan.Takeovers.Length;
+        var planBefore = (await cluster["h1"].AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows.Max(row => row.Epoch);
+
+        cluster.Start("h3");
+
+        await TestCluster.UntilAsync(() => cluster.Imbalance() == 0, "the third has its share");
+        Assert.Equal(["h3", "h3"], cluster.Lan.Takeovers.Skip(before).Select(takeover => takeover.Node));
+        // A busy machine may need an extra plan for a move. Events from another node's plans arrive slightly later.
+        await TestCluster.UntilAsync(
+            async () => (await PlansAfterAsync(cluster, planBefore)).Count(plan => plan.StartsWith("1 of 6", StringComparison.Ordinal)) >= 2,
+            "there was a plan for each of the two moves");
+        Assert.All(await PlansAfterAsync(cluster, planBefore), plan => Assert.Matches("^[01] of 6", plan));
+    }
+
+    [Fact]
+    public async Task Events_explain_and_what_if_reflect_a_failover()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(3);
+        var vip = (await cluster.AgreedVipsAsync()).Rows.First(row => row.Owner == "h3").Name;
+        await cluster.CrashAsync("h3");
+        await TestCluster.UntilAsync(
+            async () => (await EventsAsync(cluster, "h1", "h3")).Any(row => row.Kind == "node" && row.Text.StartsWith("given up at 127.0.0.1:", StringComparison.Ordinal)),
+            "the loss is told");
+
+        foreach (var node in cluster.RunningNodes)
+        {
+            await TestCluster.UntilAsync(
+                async () => (await EventsAsync(cluster, node.Name, vip)).Any(
+                    row => row.Kind == "vip" && row.Node == cluster.Lan.Owners[vip] && row.Text.StartsWith("backup to master: ", StringComparison.Ordinal)),
+                $"{node.Name} knows who took {vip}");
+            var explained = await node.AskAsync<AdminMessages.ExplainTable>(new AdminMessages.ExplainVip(vip));
+            Assert.Contains(explained.Rows, row => row.Kind == "rule" && row.Node == cluster.Lan.Owners[vip]);
+        }
+
+        var whatIf = await cluster["h2"].AskAsync<AdminMessages.WhatIfTable>(new AdminMessages.WhatIf("lose", "h1"));
+        Assert.Equal(3, whatIf.Rows.Length);
+        Assert.All(whatIf.Rows, row => Assert.Equal(("h1", "h2", "wire"), (row.From, row.To, row.How)));
+    }
+
+    private static async Task<IEnumerable<string>> PlansAfterAsync(TestCluster cluster, long epoch) =>
+        (await EventsAsync(cluster, "h1", "")).Where(row => row.Kind == "plan" && long.TryParse(row.Subject, out var made) && made > epoch).Select(row => row.Text);
+
+    private static async Task<ImmutableArray<EventMessages.EventRow>> EventsAsync(TestCluster cluster, string node, string about) =>
+        (await cluster[node].AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(1000, about, 0))).Rows;
+}

@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.NetworkInformation;
+using HaActors.Host.Config;
+using HaActors.Host.Peers;
+using HaActors.Host.Tests.Config;
+using HaActors.Net.Model;
+
+namespace HaActors.Host.Tests.Peers;
+
+public sealed class NodeAddressMonitorTests
+{
+    private readonly List<string> _lost = [];
+    private readonly List<string> _restored = [];
+    private readonly NodeAddressMonitor _watch;
+    private Interfaces _machine = TestConfig.Machine;
+
+    public NodeAddressMonitorTests() => _watch = new NodeAddressMonitor(
+        TestConfig.ReadValid(TestConfig.Node + "ha.vips.web { id = 51, addresses = [\"10.77.0.101/24\"] }").Services, () => _machine, _lost.Add, _restored.Add);
+
+    [Fact]
+    public void Lost_node_address_is_reported_once_with_the_remaining_addresses()
+    {
+        _machine = With("10.77.0.77", "10.77.0.101");
+        Poll(5);
+        var message = Assert.Single(_lost);
+        Assert.StartsWith("10.77.0.11, the address of this node, is gone from eth0, which has 10.77.0.77: ", message);
+        Assert.Empty(_restored);
+
+        _machine = TestConfig.Machine;
+        Poll(2);
+        Assert.Equal("10.77.0.11, the address of this node, is on this machine again", Assert.Single(_restored));
+    }
+
+    [Fact]
+    public void Failed_interface_query_does_not_stop_the_monitor()
+    {
+        var refuses = true;
+        var watch = new NodeAddressMonitor(
+            TestConfig.ReadValid(TestConfig.Node).Services, () => refuses ? throw new NetworkInformationException(24) : With("10.77.0.77"), _lost.Add, _restored.Add);
+        watch.Poll();
+        refuses = false;
+        watch.Poll();
+        Assert.Empty(_lost);
+        watch.Poll();
+        Assert.Single(_lost);
+    }
+
+    [Fact]
+    public void Brief_network_restart_is_not_reported()
+    {
+        _machine = With();
+        Poll(1);
+        _machine = TestConfig.Machine;
+        Poll(1);
+        _machine = With();
+        Poll(1);
+        Assert.Empty(_lost);
+        Assert.Empty(_restored);
+    }
+
+    private void Poll(int times)
+    {
+        for (var i = 0; i < times; i++)
+            _watch.Poll();
+    }
+
+    private static Interfaces With(params string[] addresses) => new(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty
+        .Add("eth0", [.. addresses.Select(address => new IpPrefix(IPAddress.Parse(address), 24))]));
+}

@@ -1,0 +1,58 @@
+using HaActors.Host.Peers;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Host.Tests.Peers;
+
+/// <summary>Connections rejected at the cluster port are logged, but cannot flood the log or exhaust memory.</summary>
+public sealed class RejectedPeerLogTests
+{
+    private readonly ManualClock _time = new();
+    private readonly List<string> _logged = [];
+    private readonly List<string> _counted = [];
+    private readonly RejectedPeerLog _log;
+
+    public RejectedPeerLogTests()
+    {
+        _log = new RejectedPeerLog(_logged.Add, _time);
+        _log.Rejected += _counted.Add;
+    }
+
+    [Fact]
+    public void Same_cause_from_one_address_is_logged_once_and_counted_each_time()
+    {
+        for (var i = 0; i < 3; i++)
+            _log.Report("10.0.0.9", "it speaks no TLS", isOutbound: false);
+        Assert.Equal("connection from 10.0.0.9 closed: it speaks no TLS", Assert.Single(_logged));
+        Assert.Equal(3, _counted.Count);
+    }
+
+    [Fact]
+    public void Different_cause_or_address_is_logged_separately()
+    {
+        _log.Report("10.0.0.9", "it speaks no TLS", isOutbound: false);
+        _log.Report("10.0.0.9", "it shows no certificate", isOutbound: false);
+        _log.Report("10.0.0.8", "it speaks no TLS", isOutbound: true);
+        Assert.Equal(3, _logged.Count);
+        Assert.StartsWith("connection to 10.0.0.8 closed", _logged[2]);
+    }
+
+    [Fact]
+    public void Repeated_rejection_is_logged_again_after_ten_minutes()
+    {
+        _log.Report("10.0.0.9", "it speaks no TLS", isOutbound: false);
+        _time.Advance(TimeSpan.FromMinutes(10));
+        _log.Report("10.0.0.9", "it speaks no TLS", isOutbound: false);
+        Assert.Equal(2, _logged.Count);
+    }
+
+    [Fact]
+    public void Many_addresses_are_logged_up_to_a_limit_per_period()
+    {
+        for (var i = 0; i < 1000; i++)
+            _log.Report($"10.0.{i / 250}.{i % 250}", "it speaks no TLS", isOutbound: false);
+        Assert.Equal(200, _logged.Count);
+        _time.Advance(TimeSpan.FromMinutes(10));
+        _log.Report("10.1.0.1", "it speaks no TLS", isOutbound: false);
+        Assert.Equal(201, _logged.Count);
+    }
+}

@@ -1,0 +1,59 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Text;
+using HaActors.Host.Tests.Config;
+
+namespace HaActors.Host.Tests;
+
+public sealed class SystemdNotifierTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void States_are_sent_in_the_sd_notify_format(bool isAbstract)
+    {
+        using var files = new TempFiles();
+        var name = files.Write("notify", "");
+        File.Delete(name);
+        using var systemd = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { ReceiveTimeout = 30_000 };
+        systemd.Bind(new UnixDomainSocketEndPoint(isAbstract ? $"\0{name}" : name));
+        var manager = new SystemdNotifier(isAbstract ? $"@{name}" : name);
+
+        manager.Ready();
+        Assert.Equal("READY=1", Receive());
+        manager.Reloading();
+        Assert.Equal("RELOADING=1", Receive());
+        manager.Stopping();
+        Assert.Equal("STOPPING=1", Receive());
+
+        string Receive()
+        {
+            var buffer = new byte[100];
+            return Encoding.ASCII.GetString(buffer, 0, systemd.Receive(buffer));
+        }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("/there/is/no/such/socket")]
+    public void Missing_notify_socket_is_ignored(string name) => new SystemdNotifier(name).Ready();
+
+    [SkippableFact]
+    public void Unit_file_passes_systemd_analyze_verify()
+    {
+        const string Analyze = "/usr/bin/systemd-analyze";
+        Skip.IfNot(File.Exists(Analyze), "systemd-analyze is not installed");
+        using var files = new TempFiles();
+        var unit = files.Write("haactors.service", File.ReadAllText(Unit()).Replace("/usr/local/bin/haactors", "/bin/true"));
+
+        using var verify = Process.Start(new ProcessStartInfo(Analyze, ["verify", unit]) { RedirectStandardError = true })!;
+        var faults = verify.StandardError.ReadToEnd();
+        verify.WaitForExit();
+
+        Assert.Equal((0, ""), (verify.ExitCode, faults));
+    }
+
+    private static string Unit([CallerFilePath] string file = "") =>
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../systemd/haactors.service"));
+}

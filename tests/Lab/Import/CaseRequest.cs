@@ -1,0 +1,100 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Text;
+
+namespace HaActors.Lab.Tests.Import;
+
+/// <summary>A client request, parsed from a line <c># ask METHOD URL [FIELD: VALUE | …] [from ADDRESS]</c> of a test case.</summary>
+/// <param name="Method">The HTTP method, or STALL to leave the request head unfinished.</param>
+/// <param name="From">The client's address.</param>
+internal sealed record CaseRequest(string Line, string Method, Uri Url, string[] Fields, IPAddress From)
+{
+    private static readonly TimeSpan ReceiveTimeout = TimeSpan.FromSeconds(20);
+
+    // Each proxy sets its own date, framing and header order.
+    private static readonly string[] IgnoredHeaders = ["date", "connection", "keep-alive", "content-length", "transfer-encoding", "cache-control"];
+
+    public static CaseRequest Parse(string line)
+    {
+        var (asked, from) = line.Split(" from ") is [var before, var address] ? (before, IPAddress.Parse(address)) : (line, IPAddress.Loopback);
+        var words = asked.Split(' ', 5);
+        return new CaseRequest(line, words[2], new Uri(words[3]), words.Length > 4 ? words[4].Split(" | ") : [], from);
+    }
+
+    /// <summary>
+    /// Sends the request and returns the status, the headers with lower-case names, and the body, which echoes the request that the server
+    /// received. The body of a proxy's built-in error page is omitted.
+    /// </summary>
+    /// <param name="port">The loopback port to use instead of the URL's address, or null if no public listener exists.</param>
+    public string Send(int? port)
+    {
+        if (port is null)
+            return "closed";
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)ReceiveTimeout.TotalMilliseconds };
+        socket.Bind(new IPEndPoint(From, 0));
+        socket.Connect(new IPEndPoint(IPAddress.Loopback, port.Value));
+        using Stream stream = Url.Scheme == "https" ? new SslStream(new NetworkStream(socket), false, (_, _, _, _) => true) : new NetworkStream(socket);
+        (stream as SslStream)?.AuthenticateAsClient(Url.Host);
+        var head = new StringBuilder($"{Method} {Url.PathAndQuery} HTTP/1.1\r\nHost: {Url.Authority}\r\n");
+        foreach (var field in Fields)
+            head.Append(field).Append("\r\n");
+        var bytes = new MemoryStream();
+        try
+        {
+            stream.Write(Encoding.ASCII.GetBytes(head + (Method == "STALL" ? "" : "Connection: close\r\n\r\n")));
+            stream.CopyTo(bytes);
+        }
+        catch (IOException)
+        {
+            // The way the connection ends is not compared.
+        }
+
+        return FormatResponse(Encoding.UTF8.GetString(Decompress(bytes.ToArray())));
+    }
+
+    /// <summary>Decodes a chunked gzip response, because compressed output differs between libraries.</summary>
+    private static byte[] Decompress(byte[] response)
+    {
+        var end = response.AsSpan().IndexOf("\r\n\r\n"u8) + 4;
+        if (end < 4 || !Encoding.ASCII.GetString(response, 0, end).Contains("content-encoding: gzip", StringComparison.OrdinalIgnoreCase))
+            return response;
+        var packed = new MemoryStream();
+        for (var at = end; response.AsSpan(at).IndexOf("\r\n"u8) is > 0 and var line;)
+        {
+            var length = int.Parse(Encoding.ASCII.GetString(response, at, line), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+            packed.Write(response, at + line + 2, length);
+            at += line + length + 4;
+            if (length == 0)
+                break;
+        }
+
+        packed.Position = 0;
+        var text = new MemoryStream();
+        text.Write(response, 0, end);
+        using var unpacked = new GZipStream(packed, CompressionMode.Decompress);
+        unpacked.CopyTo(text);
+        return text.ToArray();
+    }
+
+    private static string FormatResponse(string response)
+    {
+        if (response.Length == 0)
+            return "no answer";
+        var end = response.IndexOf("\r\n\r\n", StringComparison.Ordinal);
+        var lines = response[..end].Split("\r\n");
+        var fields = NormalizeHeaders(lines[1..]);
+        var status = int.Parse(lines[0].Split(' ')[1], CultureInfo.InvariantCulture);
+        var isPage = status >= 400 && !fields.Contains("x-server", StringComparison.Ordinal) && !response.Contains("OWN PAGE", StringComparison.Ordinal);
+        return isPage ? $"{status} {string.Join(' ', fields.Split('\n').Where(field => field.StartsWith("www-authenticate", StringComparison.Ordinal)))}".Trim() : $"{status}\n{fields}\n\n{response[(end + 4)..]}";
+    }
+
+    /// <summary>Normalizes headers so that the output of both proxies can be compared.</summary>
+    public static string NormalizeHeaders(IEnumerable<string> fields) => string.Join('\n', fields
+        .Select(field => field.Split(':', 2))
+        .Select(field => (Name: field[0].ToLowerInvariant(), Value: field[^1].Trim()))
+        .Where(field => !IgnoredHeaders.Contains(field.Name))
+        .Select(field => $"{field.Name}: {field.Value}").Order(StringComparer.Ordinal));
+}

@@ -1,0 +1,95 @@
+using HaActors.Net.Model;
+using HaActors.Net.Redundancy;
+using HaActors.Net.Redundancy.Runtime;
+using HaActors.Net.Wire;
+using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
+
+namespace HaActors.Net.Tests.Redundancy.Runtime;
+
+/// <summary>Tests VIPs that must stay on the same node.</summary>
+public sealed class SyncGroupLoopTests : IDisposable
+{
+    private readonly LoopUnderTest _test = new();
+
+    public void Dispose() => _test.Dispose();
+
+    [Fact]
+    public void Vips_of_a_group_fail_and_recover_together()
+    {
+        Open();
+        _test.RunUntil(() => States == (VipState.Master, VipState.Master));
+
+        _test.Vips.SetTrack("uplink", new TrackEffect(true, 0), "no carrier");
+        _test.Loop.ProcessPending();
+        Assert.Equal((VipState.Initialize, VipState.Initialize), States);
+        Assert.Empty(_test.Held);
+
+        _test.Vips.SetTrack("uplink", default, "carrier");
+        _test.RunUntil(() => States == (VipState.Master, VipState.Master));
+        Assert.Contains("outside Master-Initialize track failed: inside cannot be here, and both are to be together", _test.FlushReports());
+    }
+
+    [Fact]
+    public void Vip_recovers_when_its_failed_partner_is_removed()
+    {
+        Open();
+        _test.Vips.SetTrack("uplink", new TrackEffect(true, 0), "no carrier");
+        _test.Loop.ProcessPending();
+        Assert.Equal(VipState.Initialize, _test.StateOf(52));
+
+        _test.Vips.Close("inside", "test");
+        _test.RunUntil(() => _test.StateOf(52) == VipState.Master);
+    }
+
+    [Fact]
+    public void Silence_on_one_network_alone_moves_nothing()
+    {
+        Open();
+        _test.ReceiveAdvert(200, id: 51, interval: 2);
+        _test.ReceiveAdvert(200, id: 52, interval: 2);
+        for (var last = _test.Loop.Receiver.Received; _test.Loop.Receiver.Received < last + 50; Thread.Sleep(5))
+            _test.ReceiveAdvert(200, id: 52, interval: 50);
+        Assert.Equal((VipState.Backup, VipState.Backup), States);
+
+        _test.RunUntil(() => States == (VipState.Master, VipState.Master));
+    }
+
+    /// <summary>The owner's adverts had announced the slow interval.</summary>
+    [Fact]
+    public void Vips_of_a_stalled_owner_do_not_wait_for_each_other()
+    {
+        _test.RepliesToProbe = _ => true;
+        foreach (var (name, id) in new[] { ("inside", (byte)51), ("outside", (byte)52) })
+        {
+            _test.Vips.Open(Vip(name, id, $"10.77.0.1{id}") with { Together = "gateway", AdvertInterval = TimeSpan.FromMilliseconds(50), ThrottledInterval = TimeSpan.FromSeconds(2) }, 100, _test.Link);
+            _test.ReceiveAdvert(200, id, interval: 200);
+        }
+
+        ReceiveHeartbeats();
+        _test.RunUntil(() => States == (VipState.Master, VipState.Master));
+        _test.FlushReports();
+        Assert.InRange(_test.Transitions.Last().Detect!.Value, TimeSpan.Zero, TimeSpan.FromSeconds(4));
+    }
+
+    private void ReceiveHeartbeats()
+    {
+        uint sequence = 0;
+        _test.RunUntil(() =>
+        {
+            var frame = new byte[Heartbeat.MaxFrameLength];
+            var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), HeartbeatMonitor.IdOf("test"), 7, [0x0a4d000c]);
+            Heartbeat.Update(frame, ++sequence, 0, Heartbeat.Group);
+            _test.IncomingHeartbeats.Enqueue(frame[..length]);
+            _test.Loop.ProcessPending();
+            return _test.Link.Peers is [{ State.Phase: PeerPhase.Beating }];
+        });
+    }
+
+    private (VipState Inside, VipState Outside) States => (_test.StateOf(51), _test.StateOf(52));
+
+    private void Open()
+    {
+        _test.Vips.Open(Vip("inside") with { Together = "gateway", Track = ["uplink"] }, 100, _test.Link);
+        _test.Vips.Open(Vip("outside", 52, "10.77.0.102") with { Together = "gateway" }, 100, _test.Link);
+    }
+}
