@@ -24,9 +24,10 @@ public sealed class MonitoringTests
         using var node = StartNode();
 
         // Keys sent too early are lost, so repeat them: go to the first screen, open the command line, enter the command.
+        // HATop exits if a response takes more than a second, as the first one can on a busy machine, so it is restarted.
         var screen = Path.Combine(LabNetwork.StateFolder, "hatop.screen");
         using var hatop = Start(screen, "sh", "-c",
-            $"while sleep 2; do printf '\\0331'; sleep 1; printf 5; sleep 1; printf 'disable server app/s1\\r'; done | TERM=xterm script -qec 'stty rows 40 cols 130; hatop -s {StatsSocket}' /dev/null");
+            $"while sleep 2; do printf '\\0331'; sleep 1; printf 5; sleep 1; printf 'disable server app/s1\\r'; done | TERM=xterm script -qec 'stty rows 40 cols 130; until hatop -s {StatsSocket}; do sleep 1; done' /dev/null");
         LabFixture.Until(() => node.Show("lb").Any(row => row["server"] == "s1" && row["admin"] == "maint"), WaitTimeout, "HATop's order is carried out");
         hatop.Kill(entireProcessTree: true);
 
