@@ -21,7 +21,7 @@ public sealed class UnusualValueTests
     public void Duplicate_server_name_is_rejected_when_both_servers_track_another() => Assert.Equal(
         "ha.backends.b.servers.web.template",
         TestConfig.ReadSingleError(TestConfig.Node + """
-            ha.backends.a.servers.s.address = "h:1"
+            ha.backends.a { check.type = tcp, servers.s.address = "h:1" }
             ha.backends.b.servers {
               web1 { address = "h:1", track = "a/s" }
               web { address = "h:2", template = 1, track = "a/s" }
