@@ -29,6 +29,7 @@ internal sealed class RedundancyLoop : IDisposable
     private readonly AddressConflictDetector _conflicts;
     private readonly AddressRenewal _renewal;
     private readonly StallDemotion _demotion;
+    private readonly LossAnnouncer _lossAnnouncer;
     private readonly HeartbeatMonitor _peers;
     private readonly SyncGroupMonitor _syncGroups;
     private readonly WireObserver _observer;
@@ -56,6 +57,7 @@ internal sealed class RedundancyLoop : IDisposable
         Receiver = new AdvertReceiver(_stepper, notifier);
         _conflicts = new AddressConflictDetector(_vips, _stepper, Announcer, notifier);
         _renewal = new AddressRenewal(_vips, addresses, _stepper, Stalls);
+        _lossAnnouncer = new LossAnnouncer(_vips, Announcer);
         _demotion = new StallDemotion(_vips, _stepper);
         _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
         _observer = new WireObserver(_vips, notifier, wire ?? new WireMonitor(TimeProvider.System));
@@ -148,6 +150,7 @@ internal sealed class RedundancyLoop : IDisposable
         FireTimers();
         _syncGroups.Poll();
         _conflicts.Probe(now);
+        _lossAnnouncer.Poll(now);
         _observer.Poll(now);
     }
 

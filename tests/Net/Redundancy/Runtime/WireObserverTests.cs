@@ -81,6 +81,18 @@ public sealed class WireObserverTests : IDisposable
         RunUntil(() => View.Peers is [{ Reception: HeartbeatReception.Silent, Addresses: ["10.77.0.12"] }]);
     }
 
+    [Fact]
+    public void Owner_repeats_its_announcement_while_heartbeats_are_lost()
+    {
+        _test.Vips.Open(Vip(), 200, _test.Link);
+        RunUntil(() => _test.Link.ByVrid[51]!.State is { State: VipState.Master, RoundsLeft: 0 });
+        _test.KeepFrames = true;
+
+        RunUntil(() => _test.Frames.Count(IsAnnouncement) >= 4, () => SendHeartbeat(2));
+
+        static bool IsAnnouncement(byte[] frame) => ArpFrame.TryRead(frame, out var arp) && arp is { SenderIp: 0x0a4d0065, TargetIp: 0x0a4d0065 };
+    }
+
     private void RunUntil(Func<bool> condition, Action? meanwhile = null) => _test.RunUntil(() =>
     {
         meanwhile?.Invoke();
