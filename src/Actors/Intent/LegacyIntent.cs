@@ -20,12 +20,17 @@ internal static class LegacyIntent
             || !long.TryParse(epoch, CultureInfo.InvariantCulture, out var epochNumber)
             || plan.Stamp.IsLaterThan(new PlanStamp(originNumber, epochNumber, leader)));
 
-    /// <summary>The entries that give the intent the plan's drains and pins.</summary>
+    /// <summary>
+    /// The entries that give the intent the plan's drains and pins. The first plan of a series removes nothing: a node that started alone
+    /// may have made it, without knowing any command.
+    /// </summary>
     public static ImmutableArray<IntentEntry> FromPlan(OperatorIntent intent, Plan plan, DateTimeOffset now, string node)
     {
-        var drains = plan.Drains.Union(intent.Drains)
+        var isSameSeries = intent.ValueOf(Marker).StartsWith(string.Create(CultureInfo.InvariantCulture, $"{plan.Origin} "), StringComparison.Ordinal);
+        var removable = isSameSeries ? intent : OperatorIntent.Empty;
+        var drains = plan.Drains.Union(removable.Drains)
             .Select(name => new IntentValue(new IntentKey(IntentKey.Drain, name), plan.Drains.Contains(name) ? OperatorIntent.Drained : ""));
-        var pins = plan.Pins.Keys.Union(intent.Pins.Keys)
+        var pins = plan.Pins.Keys.Union(removable.Pins.Keys)
             .Select(vip => new IntentValue(new IntentKey(IntentKey.Pin, vip), plan.Pins.GetValueOrDefault(vip, "")));
         var marker = new IntentValue(Marker, string.Create(CultureInfo.InvariantCulture, $"{plan.Origin} {plan.Epoch} {plan.Leader}"));
         return [.. Changes(intent, drains.Concat(pins).Append(marker), now.ToUnixTimeMilliseconds(), node)];

@@ -13,7 +13,16 @@ public sealed class LegacyIntentTests
     [Fact]
     public void Plan_of_the_earlier_release_replaces_drains_and_pins()
     {
-        var intent = Import(OperatorIntent.Empty.With(IntentKey.Drain, "h1", OperatorIntent.Drained), Legacy);
+        var intent = Import(Import(OperatorIntent.Empty, Legacy with { Epoch = 4, Drains = ["h1"] }), Legacy);
+
+        Assert.Equal(["h3"], intent.Drains);
+        Assert.Equal(Legacy.Pins, intent.Pins);
+    }
+
+    [Fact]
+    public void Plan_of_a_node_that_started_alone_removes_nothing()
+    {
+        var intent = Import(Import(OperatorIntent.Empty, Legacy), Plan.None with { Origin = 100, Epoch = 1, Leader = "alone" });
 
         Assert.Equal(["h3"], intent.Drains);
         Assert.Equal(Legacy.Pins, intent.Pins);
