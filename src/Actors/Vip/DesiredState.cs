@@ -44,7 +44,7 @@ public sealed record DesiredState
 
     private bool HasYielded { get; init; }
 
-    // A better-ranked successor may be a few milliseconds late, and must still be able to win.
+    // Just after a failover, a better-ranked successor that was late, or the owner that was only briefly silent, must still win.
     private bool IsElectionOpen { get; init; }
 
     // True once the node has been Master with its current preference. If it loses the VIP after that, it gets no second forced takeover.
@@ -57,6 +57,7 @@ public sealed record DesiredState
         {
             Preference = preference,
             HasYielded = HasYielded && preference.YieldsOnTimeout,
+            IsElectionOpen = IsElectionOpen && preference.Priority == Preference?.Priority,
             Preparation = preference.UntilPrepared is null || preference.MustWait || IsOutdatedBy(preference)
                 ? Preparation.NotAsked
                 : Preparation,
@@ -72,7 +73,7 @@ public sealed record DesiredState
         {
             State = state,
             IsDelayed = isDelayed,
-            IsElectionOpen = isFailover,
+            IsElectionOpen = isFailover && Preference?.Priority >= RankPriority.LowestPlanned,
             HasYielded = HasYielded && state == VipState.Master,
             HasBeenMaster = HasBeenMaster || state == VipState.Master,
         };
@@ -120,8 +121,7 @@ public sealed record DesiredState
         var isUnprepared = !isMaster && preference.UntilPrepared is not null && Preparation != Preparation.Agreed;
         var priority = (isMaster, isUnprepared) switch
         {
-            (true, _) when IsElectionOpen && preference.Priority is >= RankPriority.LowestPlanned and <= OwnerPriority.MaxBackup =>
-                preference.Priority,
+            (true, _) when IsElectionOpen && preference.Priority is { } ranked => Math.Min(ranked, OwnerPriority.Claiming),
             (true, _) when !HasYielded => preference.WhileMaster,
             (_, true) => Preparation == Preparation.NotAgreed ? OwnerPriority.Claiming : preference.UntilPrepared,
             _ => preference.Priority,

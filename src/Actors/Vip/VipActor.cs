@@ -20,8 +20,8 @@ public sealed class VipActor : ReceiveActor, IWithTimers
     // An agreed move takes up to this many advertisement intervals. The preparation itself lasts one interval longer.
     private const int AdvertsPerMove = 3;
 
-    // Longer than the skew time of VRRP version 2 for the first successor, which is 164 ms.
-    private static readonly TimeSpan ElectionTime = TimeSpan.FromMilliseconds(300);
+    // An owner that is cut off or stalled for a second lowers its priority. Until then its successor must stay below it.
+    private static readonly TimeSpan ElectionTime = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly VipSettings _vip;

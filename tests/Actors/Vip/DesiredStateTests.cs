@@ -137,6 +137,17 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
+    public void First_node_that_loses_contact_briefly_does_not_outrank_the_owner()
+    {
+        var waiting = DesiredState.Initial.WithPreference(FirstOfThree with { MustWait = true }).OnStateEntered(VipState.Backup, false);
+
+        var master = waiting.OnStateEntered(VipState.Master, false, isFailover: true);
+
+        Assert.Equal((OwnerPriority.Claiming, Preparation.NotAsked), Of(master));
+        Assert.Equal((First, Preparation.NotAsked), Of(master.ElectionClosed()));
+    }
+
+    [Fact]
     public void Forced_preemption_is_requested_once_after_the_move_is_prepared()
     {
         var desired = DesiredState.Initial.WithPreference(FirstOfThree with { IsRelief = true }).OnStateEntered(VipState.Backup, false);
