@@ -24,6 +24,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly PendingWrites _writes = new();
+    private readonly Dictionary<string, IntentShard> _received = [];
     private readonly string _node;
     private readonly IntentMemory _memory;
     private readonly TimeProvider _time;
@@ -37,7 +38,8 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
         Receive<IntentMessages.Write>(OnWrite);
         Receive<IntentMessages.Import>(import => WriteUnconfirmed(import.Entries));
-        Receive<Changed>(changed => Apply(((IntentShard)changed.Data).Entries.Values));
+        Receive<Changed>(OnShardChanged);
+        Receive<ApplyReceived>(_ => OnApplyReceived());
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<UpdateSuccess>(success => _writes.OnShardConfirmed(success.Request as long?));
         Receive<IUpdateResponse>(_ => { }); // The write times out below, and gossip delivers the shard later.
@@ -69,6 +71,20 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         _writes.Add(write.Id, Sender, shards: Replicate(entries, write.Id), isMember: _view?.SelfIsUp == true);
         Timers.StartSingleTimer(write.Id, new ReplicationTimedOut(write.Id), _timings.IntentWriteTimeout);
         Save(write.Id);
+    }
+
+    // Each change rebuilds the whole intent and all pools, and a command for a large backend changes every shard.
+    private void OnShardChanged(Changed changed)
+    {
+        _received[changed.Key.Id] = (IntentShard)changed.Data;
+        if (!Timers.IsTimerActive(nameof(ApplyReceived)))
+            Timers.StartSingleTimer(nameof(ApplyReceived), ApplyReceived.Instance, _timings.ReportDelay);
+    }
+
+    private void OnApplyReceived()
+    {
+        Apply(_received.Values.SelectMany(shard => shard.Entries.Values));
+        _received.Clear();
     }
 
     private IntentEntry EntryFor(IntentValue value) => IntentEntry.After(
@@ -178,6 +194,11 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private sealed record Saved(long? Id, string? Failure) : INodeMessage;
 
     private sealed record ReplicationTimedOut(long Id) : INodeMessage;
+
+    private sealed class ApplyReceived : INodeMessage
+    {
+        public static readonly ApplyReceived Instance = new();
+    }
 
     private sealed class RetrySave : INodeMessage
     {
