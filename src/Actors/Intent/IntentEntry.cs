@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text.Json.Serialization;
 
 namespace HaActors.Actors.Intent;
@@ -24,6 +25,16 @@ public sealed record IntentEntry(string Kind, string Subject, string Value, long
         Kind is { Length: > 0 and <= MaxTextLength } && Subject is { Length: <= MaxTextLength } && Value is { Length: <= MaxTextLength }
         && Node is { Length: <= MaxTextLength } && Seen is { IsDefault: false, Length: <= MaxSeen } && Seen.All(write => write?.Node is not null)
         && Stamp >= 0 && Stamp < DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    /// <summary>False if the kind is known and the value is not one that it can have.</summary>
+    [JsonIgnore]
+    public bool HasValidValue => Value.Length == 0 || Kind switch
+    {
+        IntentKey.ServerState => Value is "ready" or "drain" or "maint",
+        IntentKey.FrontendState => Value is "ready" or "drain",
+        IntentKey.ServerWeight => int.TryParse(Value, CultureInfo.InvariantCulture, out var weight) && weight is >= 0 and <= 256,
+        _ => true,
+    };
 
     /// <summary>The entry that replaces <paramref name="previous"/>, even if this node's clock is behind.</summary>
     public static IntentEntry After(IntentEntry? previous, IntentKey key, string value, long nowUnixMs, string node)

@@ -47,7 +47,8 @@ internal sealed class IntentFile(string path, string cluster, NodeProblems probl
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
         {
-            var text = $"Cannot load {path}: {error.Message.TrimEnd('.')}. {SetAside()} Check the drains, pins and server states.";
+            var reason = error is JsonException json ? $"invalid JSON in line {json.LineNumber + 1}" : error.Message.TrimEnd('.');
+            var text = $"Cannot load {path}: {reason}. {SetAside()} Check the drains, pins and server states.";
             HostLog.Current.Warning(Source, text);
             problems.Raise(Source, Name, text, lifetime: UnreadableNotice);
             return OperatorIntent.Empty;
@@ -73,7 +74,7 @@ internal sealed class IntentFile(string path, string cluster, NodeProblems probl
         if (content.Cluster != cluster)
             throw new InvalidDataException($"it belongs to the cluster {Printable.Of(content.Cluster)}, and ha.cluster.name is {cluster}");
 
-        return Array.FindIndex(content.Entries, entry => entry is not { IsValid: true }) is var invalid and >= 0
+        return Array.FindIndex(content.Entries, entry => entry is not { IsValid: true, HasValidValue: true }) is var invalid and >= 0
             ? throw new InvalidDataException($"entry {invalid + 1} is invalid")
             : OperatorIntent.Empty.Merge(content.Entries);
     }

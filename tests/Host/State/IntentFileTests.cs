@@ -44,7 +44,10 @@ public sealed class IntentFileTests : IDisposable
     [InlineData("""{ "format": 1, "cluster": "other", "entries": [] }""", "belongs to the cluster other")]
     [InlineData("""{ "format": 1, "cluster": "ha", "entries": [null] }""", "entry 1 is invalid")]
     [InlineData("""{ "format": 1, "clus""", "Cannot load")]
-    [InlineData("", "Cannot load")]
+    [InlineData("", "invalid JSON in line 1")]
+    [InlineData(
+        """{ "format": 1, "cluster": "ha", "entries": [{ "kind": "server-state", "subject": "a/s", "value": "mainx", "stamp": 1, "node": "h1", "seen": [] }] }""",
+        "entry 1 is invalid")]
     public void Unusable_file_is_reported_and_kept(string content, string reason)
     {
         var path = _files.Write(IntentFile.Name, content);
