@@ -48,6 +48,18 @@ internal sealed class VipStepper(
             Step(machine, RedundancyEvent.Of(RedundancyEventKind.EffectFailed));
         else if (machine is { IsClosing: true, State.State: VipState.Initialize })
             Remove(machine);
+        else if (before.State == VipState.Master && machine.State.State != VipState.Master)
+            DropOwnerPriority(machine);
+    }
+
+    /// <summary>
+    /// The actors need milliseconds to request a backup's priority, and seconds while the node rejoins. With an owner's priority, this node
+    /// would meanwhile preempt a successor that lowers its own, without a handover.
+    /// </summary>
+    private void DropOwnerPriority(VipMachine machine)
+    {
+        machine.PlannedPriority = Math.Min(machine.PlannedPriority, OwnerPriority.MaxBackup);
+        Step(machine, RedundancyEvent.NewPriority(machine.EffectivePriority, isPlanned: false));
     }
 
     private void Report(VipMachine machine, VipState before)

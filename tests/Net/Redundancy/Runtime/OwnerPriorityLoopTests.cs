@@ -22,7 +22,20 @@ public sealed class OwnerPriorityLoopTests : IDisposable
 
         _test.ReceiveAdvert(OwnerPriority.Holding);
 
-        Assert.Equal((VipState.Backup, OwnerPriority.Isolated), (_test.StateOf(51), Priority));
+        Assert.Equal((VipState.Backup, OwnerPriority.MaxBackup), (_test.StateOf(51), Priority));
+    }
+
+    [Fact]
+    public void Previous_owner_does_not_preempt_a_successor_that_lowers_its_priority()
+    {
+        _test.Vips.Open(Vip(), OwnerPriority.Holding, _test.Link);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+
+        _test.ReceiveAdvert(OwnerPriority.Planned, interval: 4000);
+        _test.ReceiveAdvert(OwnerPriority.Isolated, interval: 4000);
+
+        var state = _test.Link.ByVrid[51]!.State;
+        Assert.Equal((VipState.Backup, FastTakeoverReason.None), (state.State, state.FastTakeoverReason));
     }
 
     [Fact]
