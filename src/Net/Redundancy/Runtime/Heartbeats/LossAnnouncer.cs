@@ -4,36 +4,38 @@ using HaActors.Net.Redundancy.Runtime.Timing;
 namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 
 /// <summary>
-/// Repeats gratuitous ARP while heartbeats are being lost. A peer may then take an address for a moment and announce it. If its adverts
-/// are lost too, the owner never notices, and clients keep sending to that peer. Redundancy thread only.
+/// Repeats gratuitous ARP while heartbeats are being lost, and after they were interrupted. A peer may then take an address for a moment
+/// and announce it. If its adverts are lost too, the owner never notices, and clients keep sending to that peer. Redundancy thread only.
 /// </summary>
 internal sealed class LossAnnouncer(VipTable vips, Announcer announcer)
 {
     private static readonly long Interval = Ticks.PerSecond / 2;
 
-    private long _next;
+    private long _nextRepeat;
 
     public void Poll(long now)
     {
-        if (now < _next)
-            return;
+        var isRepeatDue = now >= _nextRepeat;
+        if (isRepeatDue)
+            _nextRepeat = now + Interval;
 
-        _next = now + Interval;
-        for (var slot = 0; slot < vips.BySlot.Count; slot++)
+        var microseconds = now / Ticks.PerMicrosecond;
+        foreach (var link in vips.Links)
         {
-            if (vips.BySlot[slot] is { State: { State: VipState.Master, Leaving: false } } machine && IsLossy(machine.Link, now))
-                announcer.Announce(machine);
+            var mustAnnounce = false;
+            foreach (var peer in link.Peers)
+                mustAnnounce |= peer.TryCompleteOutage(microseconds) || (isRepeatDue && peer.IsLossy(microseconds));
+            if (mustAnnounce)
+                Announce(link);
         }
     }
 
-    private static bool IsLossy(EngineLink link, long now)
+    private void Announce(EngineLink link)
     {
-        foreach (var peer in link.Peers)
+        for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
-            if (peer.IsLossy(now / Ticks.PerMicrosecond))
-                return true;
+            if (vips.BySlot[slot] is { State: { State: VipState.Master, Leaving: false } } machine && machine.Link == link)
+                announcer.Announce(machine);
         }
-
-        return false;
     }
 }

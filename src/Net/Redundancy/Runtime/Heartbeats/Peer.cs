@@ -12,8 +12,15 @@ internal sealed class Peer
     // Short enough for status to show a fault within a second, long enough to ignore a scheduling delay. Microseconds.
     private const long SilentAfter = 400_000;
 
+    // This many missing heartbeats in a row are an outage: long enough for the peer to have taken an address and returned it.
+    private const int MinOutage = 4;
+
+    // Microseconds. After an outage, two owners of one address have settled which of them stays within this time.
+    private const long SettleTime = 250_000;
+
     private int _gaps;
     private long _lastGapAt;
+    private long _settledAt = long.MaxValue;
 
     /// <param name="heartbeat">The peer's first heartbeat.</param>
     /// <param name="mac">The heartbeat's source address.</param>
@@ -49,8 +56,21 @@ internal sealed class Peer
     /// <param name="at">Microseconds.</param>
     public void CountGap(uint sequence, long at)
     {
-        if (unchecked((int)(sequence - State.Sequence)) > 1)
+        var missing = unchecked((int)(sequence - State.Sequence)) - 1;
+        if (missing > 0)
             (_gaps, _lastGapAt) = (at - _lastGapAt < GapTimeout ? Math.Min(_gaps + 1, MinGaps) : 1, at);
+        if (missing >= MinOutage)
+            _settledAt = at + SettleTime;
+    }
+
+    /// <summary>Returns true once for each outage of its heartbeats, shortly after they have resumed.</summary>
+    /// <param name="now">Microseconds.</param>
+    public bool TryCompleteOutage(long now)
+    {
+        if (now < _settledAt)
+            return false;
+        _settledAt = long.MaxValue;
+        return true;
     }
 
     /// <summary>Whether its heartbeats have had repeated gaps until recently.</summary>

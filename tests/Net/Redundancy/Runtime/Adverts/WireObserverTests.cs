@@ -113,10 +113,23 @@ public sealed class WireObserverTests : IDisposable
         _test.KeepFrames = true;
 
         RunUntil(() => _test.Frames.Count(IsAnnouncement) >= 4, () => SendHeartbeat(2));
-
-        static bool IsAnnouncement(byte[] frame) =>
-            ArpFrame.TryRead(frame, out var arp) && arp is { SenderIp: 0x0a4d0065, TargetIp: 0x0a4d0065 };
     }
+
+    [Fact]
+    public void Owner_repeats_its_announcement_after_an_outage_of_heartbeats()
+    {
+        _test.Vips.Open(Vip(), 200, _test.Link);
+        RunUntil(() => _test.Link.ByVrid[51]!.State is { State: VipState.Master, RoundsLeft: 0 });
+        RunUntil(() => !View.Peers.IsEmpty, () => SendHeartbeat(1));
+        _test.KeepFrames = true;
+
+        SendHeartbeat(100);
+
+        RunUntil(() => _test.Frames.Exists(IsAnnouncement), () => SendHeartbeat(1));
+    }
+
+    private static bool IsAnnouncement(byte[] frame) =>
+        ArpFrame.TryRead(frame, out var arp) && arp is { SenderIp: 0x0a4d0065, TargetIp: 0x0a4d0065 };
 
     private void RunUntil(Func<bool> condition, Action? meanwhile = null) => _test.RunUntil(() =>
     {
