@@ -18,7 +18,10 @@ internal enum WarningGrade
 /// </summary>
 internal sealed class ImportWarnings
 {
+    public const string BuiltInSubject = "built-in difference";
+
     private readonly HashSet<(string File, int Line, WarningGrade Grade, string Text)> _all = [];
+    private readonly HashSet<string> _builtIn = [];
 
     public string Summary =>
         $"Summary: changes behaviour {Count(WarningGrade.ChangesBehaviour)}, needs action {Count(WarningGrade.NeedsAction)}, "
@@ -37,6 +40,16 @@ internal sealed class ImportWarnings
     public void Cosmetic(Statement line, string text) => Cosmetic(line.Consume(), $"{line}", text);
 
     public void Cosmetic(Statement at, string subject, string text) => Add(WarningGrade.Cosmetic, at, subject, text);
+
+    /// <summary>
+    /// Reports a difference between the programs that no word of the input asks for, once, at the first line that it affects. The operator
+    /// can only confirm it, so it does not fail a strict import.
+    /// </summary>
+    public void BuiltIn(Statement at, string text, WarningGrade grade = WarningGrade.NeedsAction)
+    {
+        if (_builtIn.Add(text))
+            Add(grade, at, BuiltInSubject, text);
+    }
 
     public void Add(WarningGrade grade, Statement at, string subject, string text) =>
         _all.Add((at.File, at.Line, grade, $"{subject}: {text}".ReplaceLineEndings(@"\n")));

@@ -19,6 +19,15 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "stick-table type ip size 1k\nstick on src", "expire = 8760h")]
     [InlineData("", "server b unix@/app.sock\nglobal\nchroot /jail", "unix:/jail/app.sock")]
     [InlineData("", "option redispatch 0", "redispatch = never")]
+    [InlineData("", "option redispatch\nserver b 10.0.10.5:80", "redispatch = each")]
+    [InlineData("", "option redispatch\nserver b 10.0.10.5:80 backup", "redispatch = last")]
+    [InlineData("", "option redispatch\nserver b 10.0.10.5:80\nbalance source", "redispatch = last")]
+    [InlineData("", "option redispatch\nserver b 10.0.10.5:80\nstick-table type ip size 1k\nstick on src", "redispatch = last")]
+    [InlineData("", "option httpchk\ntimeout check 2s\nserver b 10.0.10.5:80 check inter 1s", "timeout = 2s, outlast-inter = true")]
+    [InlineData("http-request deny if { path_reg ^/[[:digit:]_]+ }", "", "path-reg ^/[0-9_]+")]
+    [InlineData("http-request replace-path ^/[[:lower:]]+ /a", "", "replace-path ^/[a-z]+ /a")]
+    [InlineData("", "option httpchk\nhttp-check expect rstring [^[:upper:]]", "expect-regex = \"[^A-Z]\"")]
+    [InlineData("", "defaults\nmode http\ntimeout client 5s\nlisten stats\nbind *:81\nstats enable", "{ bind = \"*:81\" }")]
     [InlineData("mode tcp", "option forwardfor", "mode = http")]
     [InlineData("reqadd X-A:\\ 1\nreqidel ^X-A:.*", "", "[\"del-header X-A\", \"add-header X-A 1\"]")]
     [InlineData(@"reqirep ^Host:\ www\.(.*) Host:\ \1", "", "replace-header Host ^www")]
@@ -59,6 +68,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("http-request deny if { hdr_ip(X-Forwarded-For,-1) 10.0.0.1 }", "requests that repeat the header")]
     [InlineData("tcp-request content accept if WAIT_END", "clients are not held")]
     [InlineData("balance uri depth 2", "depth 2")]
+    [InlineData("http-request redirect location /a if { nbsrv(misspelt) lt 1 }", "the backend is not defined")]
     [InlineData("timeout tunnel 7d", "imported as 24h")]
     [InlineData("http-request normalize-uri path-merge-slashes", "servers receive the original")]
     [InlineData("option tcp-check\ntcp-check connect\ntcp-check connect port 81", "connect port 81")]
@@ -106,6 +116,20 @@ public sealed class HaproxyFidelityTests
 
         Assert.StartsWith(outcome, proxy.SendRequest(path));
     }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("option httpchk /own", false)]
+    public void Check_rules_of_defaults_apply_only_with_their_own_option(string line, bool isInherited)
+    {
+        var import = Import("", $"defaults\noption httpchk\nhttp-check expect status 204\nbackend b\nserver b 10.0.10.5:80 check\n{line}");
+
+        Assert.Equal((isInherited, isInherited), (import.Text.Contains("\"204\"", StringComparison.Ordinal), import.Warnings.IsEmpty));
+    }
+
+    [Fact]
+    public void Compression_offload_in_defaults_is_ignored() =>
+        Assert.DoesNotContain("Accept-Encoding", Import("", "defaults\nmode http\ncompression offload\nfrontend b\nbind *:81").Text);
 
     [Fact]
     public void Each_bind_keeps_its_certificates_and_protocols()

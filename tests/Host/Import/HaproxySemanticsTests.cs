@@ -46,8 +46,11 @@ public sealed class HaproxySemanticsTests
     }
 
     [Theory]
-    [InlineData("timeout check 10s", 10)]
-    [InlineData("timeout check 1s", 1)]
+    [InlineData("timeout check 10s\noption httpchk", 10)]
+    [InlineData("timeout check 1s\noption httpchk", 1)]
+    [InlineData("timeout check 10s\noption tcp-check\ntcp-check expect string a", 10)]
+    [InlineData("timeout check 10s", 2)]
+    [InlineData("timeout check 10s\noption tcp-check\ntimeout connect 1s", 1)]
     [InlineData("", 2)]
     public void Check_timeout_is_imported_and_defaults_to_the_interval(string line, int seconds)
     {

@@ -5,7 +5,7 @@ namespace HaActors.Host.Tests.Import;
 
 public sealed class ImportCommandTests : IDisposable
 {
-    private const string Defaults = "defaults\n mode http\n timeout client 9s\n timeout server 9s\n";
+    private const string Defaults = "defaults\n mode http\n maxconn 9\n timeout client 9s\n timeout server 9s\n";
     private const string Site = "listen web\n bind *:80\n server a 10.0.10.4:80\n";
 
     private readonly TempFiles _files = new();

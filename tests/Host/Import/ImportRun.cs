@@ -17,6 +17,9 @@ namespace HaActors.Host.Tests.Import;
 internal sealed record ImportRun(
     int Status, string Text, ImmutableArray<string> Warnings, ImmutableArray<ConfigError> Errors, HostSettings? Settings)
 {
+    /// <summary>The warnings about built-in differences, which are not in <see cref="Warnings"/>.</summary>
+    public ImmutableArray<string> BuiltInDifferences { get; private init; }
+
     public static ImportRun Of(string? keepalived = null, string? haproxy = null, string? hfm = null, bool withTimeouts = false)
     {
         using var files = new TempFiles();
@@ -31,8 +34,12 @@ internal sealed record ImportRun(
             .Replace(Path.GetDirectoryName(written) + "/", "")
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(warning => !warning.StartsWith("Summary: ", StringComparison.Ordinal))
-            .Where(warning => withTimeouts || !warning.Contains(": no timeout ", StringComparison.Ordinal));
-        return new ImportRun(status, output.ToString(), [.. warnings], read.Errors, read.Settings);
+            .Where(warning => withTimeouts || !warning.Contains(": no timeout ", StringComparison.Ordinal))
+            .ToLookup(warning => warning.Contains($"] {ImportWarnings.BuiltInSubject}: ", StringComparison.Ordinal));
+        return new ImportRun(status, output.ToString(), [.. warnings[false]], read.Errors, read.Settings)
+        {
+            BuiltInDifferences = [.. warnings[true]],
+        };
 
         string? File(string name, string? text) => text is null ? null : files.Write(name, text);
     }

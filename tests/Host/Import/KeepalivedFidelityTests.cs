@@ -27,6 +27,51 @@ public sealed class KeepalivedFidelityTests
         Assert.Equal(preempts, Assert.Single(ImportRun.Of(Instance($"state {state}\nnopreempt")).AssertValid().Vips).Preempt);
 
     [Fact]
+    public void Preempt_overrides_an_earlier_nopreempt() =>
+        Assert.True(Assert.Single(ImportRun.Of(Instance("nopreempt\npreempt")).AssertValid().Vips).Preempt);
+
+    [Theory]
+    [InlineData("MASTER", 0)]
+    [InlineData("BACKUP", 9)]
+    public void Preempt_delay_needs_state_backup(string state, int seconds) => Assert.Equal(
+        seconds, Assert.Single(ImportRun.Of(Instance($"state {state}\npreempt_delay 9")).AssertValid().Vips).PreemptDelay.TotalSeconds);
+
+    [Theory]
+    [InlineData("", "", "if-eth1-60 -60, s -60")]
+    [InlineData("", "priority 255", "if-eth1 0")]
+    [InlineData("vrrp_sync_group g { group { a } }", "", "if-eth1 0")]
+    [InlineData("vrrp_sync_group g {\ngroup { a }\nsync_group_tracking_weight\n}", "", "if-eth1-60 -60, s -60")]
+    [InlineData("vrrp_sync_group g {\ngroup { a }\ntrack_script { s }\n}", "", "if-eth1 0, s -60")]
+    public void Track_weights_count_only_where_keepalived_uses_them(string group, string line, string expected)
+    {
+        var import = ImportRun.Of($"vrrp_script s {{\nscript /bin/true\nweight -60\n}}\n{group}\n"
+            + Instance($"{line}\ntrack_script {{ s }}\ntrack_interface {{ eth1 weight -60 }}"));
+
+        Assert.Equal(expected, string.Join(", ", import.AssertValid().Tracks.Select(track => $"{track.Name} {track.Weight}").Order()));
+    }
+
+    [Theory]
+    [InlineData("vrrp_script s { script /bin/true }", "track_script { s }")]
+    [InlineData("", "notify_master /bin/true")]
+    [InlineData("virtual_server 10.0.10.9 80 { real_server 10.0.10.4 80 { MISC_CHECK { misc_path /bin/true } } }", "")]
+    [InlineData("virtual_server 10.0.10.9 80 { real_server 10.0.10.4 80 { notify_up /bin/true } }", "")]
+    public void Program_without_a_user_keeps_the_default_account_of_keepalived(string block, string line) =>
+        Assert.Matches("script-user = \"(root|keepalived_script)\"", ImportRun.Of($"{block}\n{Instance(line)}").Text);
+
+    [Fact]
+    public void Repeated_instance_does_not_overwrite_the_first()
+    {
+        var import = ImportRun.Of(Instance("") + Instance("virtual_router_id 8"));
+
+        Assert.Equal(7, Assert.Single(import.AssertValid().Vips).Id);
+        Assert.Contains("already defined", Assert.Single(import.Warnings));
+    }
+
+    [Fact]
+    public void Notify_program_that_controls_a_replaced_program_is_reported() =>
+        Assert.Contains("control haproxy", Assert.Single(ImportRun.Of(Instance("notify_master \"systemctl start haproxy\"")).Warnings));
+
+    [Fact]
     public void Label_is_reported() =>
         Assert.Contains("label eth0:1", Assert.Single(ImportRun.Of(Instance("virtual_ipaddress { 10.0.10.8 label eth0:1 }")).Warnings));
 

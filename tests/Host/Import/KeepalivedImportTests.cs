@@ -222,8 +222,9 @@ public sealed class KeepalivedImportTests
     [Fact]
     public void Priority_255_makes_the_node_the_home_but_not_an_address_owner()
     {
-        var import =
-            ImportRun.Of(keepalived: Instance.Replace("priority 101", "priority 255").Insert(0, "global_defs {\n router_id mail-1\n}\n"));
+        var owner = Instance.Replace("priority 101", "priority 255").Replace("weight -60", "");
+
+        var import = ImportRun.Of(keepalived: owner.Insert(0, "global_defs {\n router_id mail-1\n}\n"));
 
         Assert.True(import.AssertValid().Vips is [{ AddressOwner: false, Home: "mail-1" }]);
         Assert.Contains("imported as home = mail-1", Assert.Single(import.Warnings));

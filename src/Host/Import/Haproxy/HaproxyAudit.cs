@@ -22,7 +22,8 @@ internal static class HaproxyAudit
         (Lines("tcp-check", "Needs option tcp-check."), section => section.Last("option", "tcp-check") is not null),
     ];
 
-    public static void Report(ImmutableArray<HaproxySection> sections, ImportWarnings warnings)
+    /// <param name="served">The sections without the one that became <c>admin.http</c>, to which <c>defaults</c> do not apply.</param>
+    public static void Report(ImmutableArray<HaproxySection> sections, ImmutableArray<HaproxySection> served, ImportWarnings warnings)
     {
         var audit = new WordAudit(HaproxyKeywords.Notes, warnings);
         foreach (var section in sections)
@@ -30,7 +31,8 @@ internal static class HaproxyAudit
             audit.Report(section.Head, HaproxyKeywords.TopLevel, "head");
 
             // The warning about a section covers its lines.
-            foreach (var line in section.Head.IsConsumed(0) ? section.Lines : [])
+            var lines = served.Any(other => other.Head == section.Head) ? section.Lines : section.OwnLines;
+            foreach (var line in section.Head.IsConsumed(0) ? lines : [])
             {
                 // The condition is imported as true, which it is once the delay has passed.
                 if (line.Keyword is "acl" or "tcp-request" && line.Words.Any(word => word.TrimStart('!') is "WAIT_END" or "wait_end"))

@@ -36,7 +36,8 @@ internal static class HaproxyImport
             unused.ConsumeOwnLines();
         }
 
-        HaproxyAudit.Report(sections, warnings);
+        HaproxyDifferences.Report(served, ha, warnings);
+        HaproxyAudit.Report(sections, served, warnings);
     }
 
     /// <summary>A TCP frontend whose backends are all in mode http carries HTTP (HAProxy manual, mode).</summary>

@@ -16,8 +16,15 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
         "garp_lower_prio_repeat", "garp_interval",
     ];
 
+    // keepalived.conf(5), script_user: keepalived_script if that account exists, otherwise root.
+    private static readonly string DefaultScriptUser =
+        File.Exists("/etc/passwd") && File.ReadLines("/etc/passwd").Any(line => line.Split(':')[0] == "keepalived_script")
+            ? "keepalived_script"
+            : "root";
+
     private readonly Dictionary<string, string> _garp = [];
     private readonly Dictionary<string, Statement> _flags = [];
+    private string? _scriptUser;
 
     /// <summary>The default VRRP version of instances. keepalived's default is 2.</summary>
     public string Version { get; private set; } = "2";
@@ -38,7 +45,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     public ImmutableArray<string> MailTo { get; private set; } = [];
 
     /// <summary>The default account of scripts.</summary>
-    public string ScriptUser { get; private set; } = "root";
+    public string ScriptUser => _scriptUser ?? DefaultScriptUser;
 
     public string MailFrom { get; private set; } = "";
 
@@ -60,6 +67,16 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
 
     /// <summary>keepalived.conf(5), BOOL: a flag without a value is on.</summary>
     public static bool IsOn(Statement line) => line[1] is "" or "on" or "true" or "yes";
+
+    /// <summary>Keeps the account of programs that name none. A node's default account may not signal or start services.</summary>
+    public void WriteDefaultUser(HoconBlock block, Statement at)
+    {
+        if (_scriptUser is not null || block.Has("script-user"))
+            return;
+        block.SetQuoted("script-user", DefaultScriptUser, at);
+        warnings.BuiltIn(
+            at, $"programs keep keepalived's default account, {DefaultScriptUser}. Remove script-user where they need no privileges.");
+    }
 
     public void Read(KeepalivedBlock block, HoconBlock ha)
     {
@@ -104,7 +121,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
                 IdleTimeout = idle;
                 return 1;
             case "script_user":
-                ScriptUser = head[1];
+                _scriptUser = head[1];
                 ha.Block("node").SetQuoted("script-user", ParseUser(head, 1), head);
                 return 3;
             case "notification_email":

@@ -15,12 +15,13 @@ internal static class KeepalivedImport
         foreach (var block in site.Blocks.Where(block => block.Keyword is "global_defs"))
             global.Read(block, ha);
         var mail = new MailImport(global, warnings);
-        var tracks = new TrackImport(ha, warnings);
-        foreach (var block in site.Blocks)
+        var tracks = new TrackImport(ha, global, warnings);
+        var blocks = KeepalivedDifferences.WithoutDuplicates(site.Blocks, warnings);
+        foreach (var block in blocks)
             tracks.AddDefinition(block);
-        var groups = site.Blocks.Where(block => block.Keyword == "vrrp_sync_group").Select(block => new SyncGroupImport(block)).ToArray();
+        var groups = blocks.Where(block => block.Keyword == "vrrp_sync_group").Select(block => new SyncGroupImport(block)).ToArray();
         var names = new ImportNames();
-        foreach (var block in site.Blocks)
+        foreach (var block in blocks)
         {
             switch (block.Keyword)
             {
@@ -30,12 +31,13 @@ internal static class KeepalivedImport
                     new VrrpInstanceImport(instance, group, global, site, tracks, mail, warnings).Write(ha, names);
                     break;
                 case "virtual_server":
-                    new VirtualServerImport(block, site.Blocks, global, mail, warnings).Write(ha);
+                    new VirtualServerImport(block, blocks, global, mail, warnings).Write(ha);
                     break;
             }
         }
 
         tracks.ReportUnused();
+        KeepalivedDifferences.Report(blocks, warnings);
         Audit(site.Blocks, KeepalivedKeywords.TopLevel, new WordAudit(KeepalivedKeywords.Notes, warnings));
     }
 

@@ -4,7 +4,7 @@ namespace HaActors.Host.Import.Keepalived;
 /// Writes the checker of a <c>real_server</c> as a <c>check</c>, including keepalived's defaults where they differ from those of HaActors
 /// (keepalived.conf(5), check_api.c).
 /// </summary>
-internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBlock real, ImportWarnings warnings)
+internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBlock real, KeepalivedGlobals global, ImportWarnings warnings)
 {
     private static readonly TimeSpan DefaultDelayLoop = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan DefaultConnectTimeout = TimeSpan.FromSeconds(5);
@@ -57,6 +57,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
                 check.SetQuoted("command", command);
                 if (checker.Take("user", 3) is { } user)
                     check.SetQuoted("script-user", KeepalivedGlobals.ParseUser(user, 1), user);
+                global.WriteDefaultUser(check, checker.Head);
                 if (!arguments.IsEmpty)
                     check.SetList("arguments", arguments);
                 break;
@@ -101,7 +102,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
         check.SetQuoted("expect-status", statuses.Length > 0 ? string.Join(',', statuses) : "200-299");
         url.Head.Consume(1);
         if (url.Inner.Count(inner => inner.Keyword.StartsWith("regex", StringComparison.Ordinal)) == 1 && url.Take("regex") is { } regex)
-            check.SetQuoted("expect-regex", regex[1], regex);
+            check.SetQuoted("expect-regex", PosixClasses.Expand(regex[1]), regex);
     }
 
     /// <summary>In keepalived, a server goes down after a failure and <c>retry</c> quick retries. One success brings it up.</summary>

@@ -6,6 +6,7 @@ namespace HaActors.Host.Import.Keepalived;
 internal sealed class SyncGroupImport
 {
     private readonly KeepalivedBlock _group;
+    private readonly bool _keepsWeights;
 
     public SyncGroupImport(KeepalivedBlock group)
     {
@@ -15,12 +16,16 @@ internal sealed class SyncGroupImport
             .SelectMany(line => line.Head.Consume().Words)];
         group.Head.Consume(2);
         group.Take("group", 1);
+        _keepsWeights = (group.Take("sync_group_tracking_weight", 1) ?? group.Take("global_tracking", 1)) is not null;
     }
 
     public ImmutableArray<string> Members { get; }
 
     /// <summary>Returns the group if its notify programs run with this instance. They run once, with the first member.</summary>
     public KeepalivedBlock? NotifiedWith(KeepalivedBlock instance) => instance.Head[1] == Members[0] ? _group : null;
+
+    /// <summary>True if keepalived ignores the weights in a member's block of tracks. The group's own tracks keep theirs.</summary>
+    public bool IgnoresWeightsOf(KeepalivedBlock tracks) => !_keepsWeights && !_group.Inner.Contains(tracks);
 
     /// <summary>Keeps a VIP on the same node as the VIPs of the other instances.</summary>
     public void WriteTogether(HoconBlock vip)

@@ -6,7 +6,7 @@ namespace HaActors.Host.Import.Keepalived;
 /// <summary>
 /// Turns <c>vrrp_script</c>, <c>vrrp_track_process</c>, <c>vrrp_track_file</c> and tracked interfaces into <c>ha.track</c>.
 /// </summary>
-internal sealed class TrackImport(HoconBlock ha, ImportWarnings warnings)
+internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, ImportWarnings warnings)
 {
     /// <summary>
     /// Ranks are 40 apart in HaActors. keepalived weights are chosen to exceed the gap between priorities, which is usually smaller. This
@@ -15,6 +15,8 @@ internal sealed class TrackImport(HoconBlock ha, ImportWarnings warnings)
     private const int MinWeight = 50;
 
     private const int MaxWeight = 253;
+
+    private const string IgnoredWeights = "at priority 255, and in a sync group without sync_group_tracking_weight.";
 
     private readonly Dictionary<string, KeepalivedBlock> _definitions = [];
     private readonly ImportNames _names = new();
@@ -40,7 +42,8 @@ internal sealed class TrackImport(HoconBlock ha, ImportWarnings warnings)
     /// Returns the track names for one line of <c>track_script</c>, <c>track_process</c> or <c>track_file</c>; empty if the line does not
     /// apply to HaActors.
     /// </summary>
-    public ImmutableArray<string> ImportTrack(Statement line, HoconBlock vip)
+    /// <param name="ignoresWeights">True if keepalived ignores the weights of this instance's tracks.</param>
+    public ImmutableArray<string> ImportTrack(Statement line, HoconBlock vip, bool ignoresWeights)
     {
         if (!_definitions.TryGetValue(line.Keyword, out var block))
         {
@@ -57,6 +60,18 @@ internal sealed class TrackImport(HoconBlock ha, ImportWarnings warnings)
 
         var common = Weight(block.Last("weight")?.Head, (block.Keyword.EndsWith("track_file", StringComparison.Ordinal) ? 1 : 0, false));
         var own = Weight(line.Consume(1), common);
+        if (ignoresWeights && own.Weight != 0 && block.Keyword != "vrrp_track_process")
+        {
+            if (block.Keyword == "vrrp_script" || own.Weight != 1)
+            {
+                block.ConsumeAll();
+                warnings.NeedsAction(line, $"not imported: keepalived ignores this weighted track {IgnoredWeights}");
+                return [];
+            }
+
+            own = (0, own.Reverse);
+        }
+
         var name = _names.For(
             own == common ? line.Keyword : $"{line.Keyword}-{Math.Abs(own.Weight)}{(own.Reverse == common.Reverse ? "" : "-reverse")}");
         Write(ha.Block("track").Block(name, block.Head), block, own);
@@ -66,16 +81,22 @@ internal sealed class TrackImport(HoconBlock ha, ImportWarnings warnings)
     /// <summary>
     /// Returns the track for a line of <c>track_interface</c>; empty for the VIP's own interface, which is always monitored.
     /// </summary>
-    public ImmutableArray<string> ImportInterfaceTrack(Statement line, string own)
+    public ImmutableArray<string> ImportInterfaceTrack(Statement line, string own, bool ignoresWeights)
     {
         if (line.Consume(1).Keyword == own)
             return [];
         var weight = Weight(line, (0, false));
+        if (ignoresWeights && weight.Weight != 0)
+        {
+            warnings.NeedsAction(line, $"imported with weight 0: keepalived ignores the weight {IgnoredWeights}");
+            weight = (0, weight.Reverse);
+        }
+
         var name = _names.For($"if-{line.Keyword}{(weight.Weight == 0 ? "" : $"-{Math.Abs(weight.Weight)}")}");
         var track = ha.Block("track").Block(name, line);
         track.Set("type", "interface");
         track.SetQuoted("interface", line.Keyword);
-        Write(track, weight, isFile: false);
+        WriteWeight(track, weight, isFile: false, line);
         return [name];
     }
 
@@ -116,9 +137,11 @@ internal sealed class TrackImport(HoconBlock ha, ImportWarnings warnings)
     private static bool HasEnabledServer(HoconBlock backend) => !backend.Has("disabled") && backend.Has("servers")
         && backend.Block("servers").Keys.Any(name => !backend.Block("servers").Block(name).Has("disabled"));
 
-    private static void Write(HoconBlock track, (int Weight, bool Reverse) weight, bool isFile)
+    private void WriteWeight(HoconBlock track, (int Weight, bool Reverse) weight, bool isFile, Statement at)
     {
         var size = weight.Weight == 0 ? 0 : Math.Clamp(Math.Abs(weight.Weight), isFile ? 1 : MinWeight, MaxWeight);
+        if (size > Math.Abs(weight.Weight))
+            warnings.BuiltIn(at, $"track weights are raised to {MinWeight}, so one failure moves the VIP. Lower those that must not.");
         if (size != 0 || isFile)
             track.Set("weight", $"{size * Math.Sign(weight.Weight)}");
         if (weight.Reverse)
@@ -141,6 +164,8 @@ internal sealed class TrackImport(HoconBlock ha, ImportWarnings warnings)
                 // keepalived.conf(5): a script's timeout defaults to its interval. The HaActors default is 1 s.
                 if (block.Last("timeout") is null && ImportDurations.TryParse(block.Value("interval"), 1000) is { } interval)
                     track.Set("timeout", ImportDurations.Format(interval));
+                if (block.Last("user") is null)
+                    global.WriteDefaultUser(track, block.Head);
                 break;
             case "vrrp_track_process":
                 track.Set("type", "process");
@@ -159,7 +184,7 @@ internal sealed class TrackImport(HoconBlock ha, ImportWarnings warnings)
                 break;
         }
 
-        Write(track, weight, isFile);
+        WriteWeight(track, weight, isFile, block.Head);
         foreach (var (head, _) in block.Inner)
         {
             switch (head.Keyword)

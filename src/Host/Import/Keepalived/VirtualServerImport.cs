@@ -110,7 +110,7 @@ internal sealed class VirtualServerImport(
                 one.Set("init-state", "down");
             if (MaxConnectionsOf(inner) is { } max)
                 one.Set("maxconn", max);
-            real.Add((one, new RealServerCheckImport(server, inner, warnings).Read()));
+            real.Add((one, new RealServerCheckImport(server, inner, global, warnings).Read()));
         }
 
         if (server.Last("sorry_server") is { } last)
@@ -162,6 +162,7 @@ internal sealed class VirtualServerImport(
             if (programs is [{ Length: > 0 } program])
             {
                 backend.SetList(key, Words(program));
+                global.WriteDefaultUser(backend, real[0].Last(keyword)!.Head);
             }
             else if (real.Select(each => each.Last(keyword)).FirstOrDefault(each => each is not null) is { } some)
             {

@@ -26,6 +26,14 @@ internal static class VrrpAddresses
                 addresses.Add(new HoconItem(prefix, head.Consume(1)));
         }
 
+        // keepalived rejects adverts that list other addresses than its own.
+        if (instance.Last("virtual_ipaddress_excluded") is { } excluded
+            && addresses.Any(address => excluded.Inner.Any(line => line.Head == address.At)
+                && address.Value.Contains(':') == addresses[0].Value.Contains(':')))
+        {
+            warnings.BuiltIn(excluded.Head, "adverts also list these addresses, so keepalived rejects them. Migrate all nodes together.");
+        }
+
         return addresses.ToImmutable();
     }
 

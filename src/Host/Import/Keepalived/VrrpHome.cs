@@ -19,7 +19,8 @@ internal static class VrrpHome
 
         // keepalived.conf(5): nopreempt has no effect with state MASTER. Otherwise the current owner keeps the address and no node is
         // preferred.
-        if (instance.Take("nopreempt", 1) is not null && !isMaster)
+        instance.Take("nopreempt", 1);
+        if (!isMaster && instance.Inner.LastOrDefault(inner => inner.Keyword is "preempt" or "nopreempt")?.Keyword == "nopreempt")
             vip.Set("preempt", "false");
         if (at is null || vip.Has("preempt"))
             return;

@@ -125,19 +125,24 @@ internal sealed class VrrpInstanceImport(
             case "authentication":
                 WritePassword(vip, inner);
                 return 1;
+            case "preempt_delay" when IsStrict || instance.Value("state") == "MASTER":
+                warnings.NeedsAction(head, "not imported: keepalived ignores it with state MASTER and in strict mode. Set preempt-delay.");
+                return 2;
             case "preempt_delay" when ImportDurations.TryParse(head[1], 1000) is { } delay:
                 vip.Set("preempt-delay", ImportDurations.Format(delay));
                 return 2;
             case "track_script" or "track_process" or "track_file":
-                AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportTrack(line.Head, vip)));
+                AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportTrack(line.Head, vip, IgnoresWeights(inner))));
                 return 1;
             case "track_interface":
-                AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportInterfaceTrack(line.Head, _link)));
+                AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportInterfaceTrack(line.Head, _link, IgnoresWeights(inner))));
                 return 1;
             default:
                 return 0;
         }
     }
+
+    private bool IgnoresWeights(KeepalivedBlock block) => instance.Value("priority") == "255" || group?.IgnoresWeightsOf(block) == true;
 
     private bool IsStrict => instance.Last("strict_mode") is { } own ? KeepalivedGlobals.IsOn(own.Head) : global.IsStrict;
 

@@ -54,8 +54,14 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
     {
         var lines =
             Keywords.SelectMany(keyword => new[] { instance.Take(keyword, 4), group?.Take(keyword, 4) }).OfType<Statement>().ToList();
+        if (lines.Count == 0)
+            return null;
         if (lines.Find(line => line.Words.Length > 2) is not { } first)
-            return lines.Count == 0 ? null : global.ScriptUser;
+        {
+            global.WriteDefaultUser(vip, lines[0]);
+            return global.ScriptUser;
+        }
+
         var user = UserOf(first);
         vip.SetQuoted("script-user", user, first);
         foreach (var line in lines.Where(line => UserOf(line) != user))

@@ -62,7 +62,9 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return unknown with { Reason = "it depends on a rule that is not imported" };
         if (isResponse && words[0].StartsWith("req.", StringComparison.Ordinal))
             return unknown;
-        var formula = TryTranslate(sample, match, patterns.All, lines => Formula.Test.Of(name, ByFile(lines), at)) ?? unknown;
+        ImmutableArray<AclPattern> all =
+            match == "reg" ? [.. patterns.All.Select(pattern => pattern with { Text = PosixClasses.Expand(pattern.Text) })] : patterns.All;
+        var formula = TryTranslate(sample, match, all, lines => Formula.Test.Of(name, ByFile(lines), at)) ?? unknown;
         if (fetch is not { Name: "hdr" or "hdr_ip", Arguments: [var header, _] }
             || header.Equals("host", StringComparison.OrdinalIgnoreCase))
         {
@@ -219,12 +221,12 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
     private static string MapMatch(string map) => map.Split('_') is [_, var kind, ..] ? kind : "str";
 
-    /// <summary>ACLs can only test whether fewer than N servers are usable. For a backend without servers the count is always 0.</summary>
+    /// <summary>ACLs can only test whether fewer than N servers are usable. </summary>
     private Formula? TranslateServerCount(SampleCall fetch, ImmutableArray<string> values, Func<ImmutableArray<AclLine>, Formula> test)
     {
         var name = !fetch.Arguments.IsEmpty ? fetch[0] : backend.Length > 0 ? backend : facts.Name;
         if (facts.BackendName(name) is not { } known)
-            return ToConstant(values.IsEmpty ? false : ConstantMatcher.MatchesNumber(0, values));
+            return new Formula.Unknown($"{fetch}", IdentifiesClient: false) { Reason = "the backend is not defined or has no servers" };
         // Find the server counts at which the result changes. Only a single threshold can be expressed.
         const int MaxServers = 1000;
         var results = values.IsEmpty

@@ -68,6 +68,13 @@ internal static class ActionImport
                 : new ImportedAction(ActionKind.Cosmetic, "only client addresses are tracked. Rules that read this counter fail closed.");
         }
 
+        // The pattern of replace-header and replace-value follows the header's name.
+        if (name.StartsWith("replace-", StringComparison.Ordinal) && (name is "replace-header" or "replace-value" ? 2 : 1) is var at
+            && at < words.Length)
+        {
+            words = words.SetItem(at, PosixClasses.Expand(words[at]));
+        }
+
         var action = name switch
         {
             "set-header" or "add-header" or "del-header" or "replace-header" or "replace-value" =>

@@ -86,7 +86,12 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
             ("url" or "pathq", 0) => "uri",
             _ => null,
         };
-        var converters = sample.Converters.Select(converter => converter.Name == "host_only" ? "field(1,:)" : converter.ToString());
+        var converters = sample.Converters.Select(converter => converter.Name switch
+        {
+            "host_only" => "field(1,:)",
+            "regsub" => PosixClasses.Expand(converter.ToString()),
+            _ => converter.ToString(),
+        });
         var text = $"%[{string.Join(',', [placeholder, .. converters])}]";
         try
         {

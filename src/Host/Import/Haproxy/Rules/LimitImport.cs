@@ -21,13 +21,15 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
     /// <summary>True if the line is imported as a limit rather than a rule.</summary>
     public bool CanImport(Statement line) => Read(line) is not null;
 
-    public void Write(HoconBlock frontend)
+    public void Write(HoconBlock frontend, ImportWarnings warnings)
     {
         foreach (var line in section.Lines)
         {
             if (Read(line) is not var (over, then))
                 continue;
             line.Consume();
+            warnings.BuiltIn(
+                line, "imported as a limit. Limits apply before all rules and count on all nodes, and tarpit responds with 429.");
             var limits = frontend.Block("limits", line);
             var name = over.Split(' ')[1];
             for (var i = 2; limits.Has(name); i++)

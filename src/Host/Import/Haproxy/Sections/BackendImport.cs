@@ -31,10 +31,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             block.Set("retries", retries[1], retries);
         WriteRetryConditions(block);
 
-        // HAProxy manual, option redispatch: on the last retry, or on every Nth.
-        var redispatch = section.Effective(line => line.Words is ["option", "redispatch", ..]);
-        redispatch?.Consume(redispatch[2] is "0" or "1" or "-1" ? 3 : 2);
-        block.Set("redispatch", redispatch?[2] switch { null or "0" => "never", "1" => "each", _ => "last" });
+        WriteRedispatch(block, servers);
         TimeoutImport.WriteServer(block, section, _warnings);
         StickImport.Write(section, block, file);
         if (servers.All(server => server.PeekOption("proto") == "h2") && servers.All(server => server.GetOption("proto") is not null))
@@ -140,6 +137,21 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         WriteCookie(block.Block("cookie"), cookie.Consume(2));
         foreach (var server in servers.Where(server => server.PeekOption("cookie") is null && !cookie.Words.Contains("dynamic")))
             _warnings.Changed(server.Line, $"server {server.Name}", "it has no cookie value, but clients now stick to it by its name.");
+    }
+
+    /// <summary>
+    /// HAProxy redispatches on the last retry, or on every Nth. If neither persistence nor a hash binds a client to one of several active
+    /// servers, it does so on every retry.
+    /// </summary>
+    private void WriteRedispatch(HoconBlock block, ImmutableArray<ServerImport> servers)
+    {
+        var line = section.Effective(each => each.Words is ["option", "redispatch", ..]);
+        line?.Consume(line[2] is "0" or "1" or "-1" ? 3 : 2);
+        var isUnbound = block.Value("balance") is "" or "roundrobin" or "static-rr" or "leastconn" or "first"
+            && !block.Has("cookie")
+            && section.Last("stick") is null
+            && servers.Where(server => !server.Has("backup")).Sum(server => server.Line.Keyword == "server" ? 1 : 2) > 1;
+        block.Set("redispatch", line?[2] switch { null or "0" => "never", "1" => "each", _ => isUnbound ? "each" : "last" });
     }
 
     private void WriteRetryConditions(HoconBlock block)

@@ -64,6 +64,27 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         if (connect?.TakeOption("sni") is { } name)
             check.SetQuoted("sni", name, connect);
         WriteTiming(check, first);
+        ReportDifferences(check, first);
+    }
+
+    private void ReportDifferences(HoconBlock check, ServerImport server)
+    {
+        var option = CheckOption();
+        var text = check.Value("type") switch
+        {
+            "http" or "https" when !check.Has("host") =>
+                "HTTP checks use HTTP/1.1 and send the server's address as Host. Set check.host if the server needs a name.",
+            "grpc" => "the gRPC check also fails if the service reports that it is not serving.",
+            "mysql" or "postgresql" when check.Has("user") =>
+                "database checks pass even if the server rejects the user. Set check.password to require a login.",
+            "tls" when option?[1] == "ssl-hello-chk" => "ssl-hello-chk needs a complete TLS handshake, not only a ServerHello.",
+            "program" => "external checks get only HAPROXY_PROXY_NAME and HAPROXY_SERVER_NAME, _ADDR and _PORT, and run as script-user.",
+            _ => null,
+        };
+        if (text is not null)
+            warnings.BuiltIn(option ?? server.Line, text);
+        if (section.Last("timeout", "check") is { } line && TimeoutOf(server) > ConnectTimeoutOf(server))
+            warnings.BuiltIn(line, "timeout check also covers connecting, so an unreachable server fails later. Lower check.timeout.");
     }
 
     /// <summary>Imports the target of the first <c>connect</c> rule, and returns that rule.</summary>
@@ -86,8 +107,18 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     private Statement[] FirstConnection(string keyword) =>
     [
         .. section.Lines.Where(line => line.Keyword == keyword && line[1] is not ("comment" or "disable-on-404" or "send-state"))
+            .Where(line => !IsDiscarded(line))
             .TakeWhile((line, index) => index == 0 || line[1] != "connect"),
     ];
+
+    /// <summary>A section's own <c>option httpchk</c> discards the <c>http-check</c> rules of <c>defaults</c>.</summary>
+    private bool IsDiscarded(Statement rule)
+    {
+        if (rule.Keyword != "http-check" || section.OwnLines.Contains(rule) || !section.OwnLines.Contains(CheckOption()))
+            return false;
+        warnings.NeedsAction(rule, $"not applied to {section.Title}, which has its own option httpchk, as in HAProxy since 2.2.");
+        return true;
+    }
 
     private Statement? CheckOption() => section.Effective(line => line.Keyword == "option" && IsOption(line[1]))?.Consume(2);
 
@@ -160,7 +191,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
             if (line.Words is [_, "send" or "send-binary", _, ..])
                 script.Add(new HoconItem($"{line[1]} {line[2]}", line.Consume(3)));
             else if (line.Words is [_, "expect", "string" or "rstring" or "binary", _, ..])
-                script.Add(new HoconItem($"expect {line[2]} {line[3]}", line.Consume(4)));
+                script.Add(new HoconItem($"expect {line[2]} {HttpCheckImport.PatternOf(line[2], line[3])}", line.Consume(4)));
             line.TakeOption("comment", 3);
         }
 
@@ -185,8 +216,8 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         {
             foreach (var (word, defaultValue) in Defaults.Where(pair => server.GetOption(pair.Key) != first.GetOption(pair.Key)))
                 block.Block("check").Set(word, Value(word, server.GetOption(word) ?? defaultValue));
-            if (server.GetOption("inter") != first.GetOption("inter") && section.Last("timeout", "check") is null)
-                block.Block("check").Set("timeout", Value("inter", server.GetOption("inter") ?? Defaults["inter"]));
+            if (server.GetOption("inter") != first.GetOption("inter"))
+                WriteTimeout(block.Block("check"), server);
         }
 
         var hasOwnTarget = (server.GetOption("port") ?? server.GetOption("addr")) is not null;
@@ -219,15 +250,35 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
                 check.Set(word, Value(word, value));
         }
 
-        // HAProxy uses inter as the check timeout unless timeout check is set.
-        var timeout = section.Take("timeout", "check") is { } line
-            ? ImportDurations.TryParse(line[2], 1)
-            : ImportDurations.TryParse(server.GetOption("inter") ?? "2s", 1);
-        check.Set(
-            "timeout",
-            ImportDurations.Format(
-                timeout is { } given && given > MinDuration ? given : timeout is null ? TimeSpan.FromSeconds(2) : MinDuration));
-        if (timeout > (ImportDurations.TryParse(server.GetOption("inter") ?? "2s", 1) ?? TimeSpan.Zero))
+        WriteTimeout(check, server);
+    }
+
+    private void WriteTimeout(HoconBlock check, ServerImport server)
+    {
+        var timeout = TimeoutOf(server);
+        check.Set("timeout", ImportDurations.Format(timeout > MinDuration ? timeout : MinDuration));
+        if (timeout > IntervalOf(server))
             check.Set("outlast-inter", "true");
     }
+
+    /// <summary>
+    /// HAProxy manual, timeout check: without it, inter limits the whole check. It starts only when the connection is established, so it
+    /// does not apply to a check that only connects.
+    /// </summary>
+    private TimeSpan TimeoutOf(ServerImport server)
+    {
+        if (ImportDurations.TryParse(section.Take("timeout", "check")?[2] ?? "", 1) is not { Ticks: > 0 } timeout)
+            return IntervalOf(server);
+        var sendsData = CheckOption()?[1] is { } option
+            && (option != "tcp-check" || FirstConnection(option).Any(line => line[1] != "connect"));
+        return sendsData ? timeout : ConnectTimeoutOf(server);
+    }
+
+    private TimeSpan ConnectTimeoutOf(ServerImport server) =>
+        ImportDurations.TryParse(section.Last("timeout", "connect")?[2] ?? "", 1) is { Ticks: > 0 } connect && connect < IntervalOf(server)
+            ? connect
+            : IntervalOf(server);
+
+    private static TimeSpan IntervalOf(ServerImport server) =>
+        ImportDurations.TryParse(server.GetOption("inter") ?? "", 1) ?? TimeSpan.FromSeconds(2);
 }

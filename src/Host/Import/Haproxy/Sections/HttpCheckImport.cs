@@ -38,6 +38,9 @@ internal static class HttpCheckImport
         WriteExpectations(check, rules.Where(line => line[1] == "expect"));
     }
 
+    /// <summary>Converts the pattern of an <c>expect</c> rule.</summary>
+    public static string PatternOf(string kind, string text) => kind is "rstring" or "rstatus" ? PosixClasses.Expand(text) : text;
+
     private static void WriteSend(HoconBlock check, Statement line)
     {
         for (var i = 2; i < line.Words.Length; i += line[i] == "hdr" ? 3 : 2)
@@ -72,7 +75,8 @@ internal static class HttpCheckImport
             var at = line.Words.ToList().FindIndex(word => word.TrimStart('!') is "status" or "rstatus" or "string" or "rstring");
             if (at < 0 || at + 1 == line.Words.Length)
                 continue;
-            var (kind, pattern, isNegated) = (line[at].TrimStart('!'), line[at + 1], line[at][0] == '!' || line[at - 1] == "!");
+            var (kind, isNegated) = (line[at].TrimStart('!'), line[at][0] == '!' || line[at - 1] == "!");
+            var pattern = PatternOf(kind, line[at + 1]);
             if (kind == "status")
                 statusTests.Add(status => ContainsStatus(pattern, status) != isNegated);
             else if (kind != "rstatus")

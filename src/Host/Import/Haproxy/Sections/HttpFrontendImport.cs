@@ -21,7 +21,7 @@ internal static partial class HttpFrontendImport
         // Rules always wait for the complete request head.
         section.Take("tcp-request", "inspect-delay");
         writer.Write("connection-rules", rules.ConnectionRules);
-        new LimitImport(section, facts.Rates).Write(block);
+        new LimitImport(section, facts.Rates).Write(block, file.Warnings);
         if (block.Has("rules") || block.Has("response-rules"))
             block.Set("rules-see-changes", "true");
         // In HAProxy a host with a port is another host, so normalizing it could send ordinary requests to another backend. Paths stay

@@ -50,7 +50,8 @@ internal static class HttpSectionImport
             block.Block("compression").SetList("type", types);
         }
 
-        return lines.Where(line => line[1] == "offload")
+        // HAProxy manual, compression offload: the line is ignored in defaults.
+        return lines.Intersect(section.OwnLines).Where(line => line[1] == "offload")
             .Take(1)
             .Select(line => new ImportedRule("del-header Accept-Encoding", Formula.True, line));
     }

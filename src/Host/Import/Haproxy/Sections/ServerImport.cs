@@ -188,6 +188,8 @@ internal sealed class ServerImport
                 Line, $"server {Name} {_address}", "the address that the client connected to is not used. Set an address.");
         }
 
+        if (address is null && host is not ("" or "*" or "localhost") && PeekOption("resolvers") is null)
+            _file.Warnings.BuiltIn(Line, "host names of servers are resolved every 30 seconds, not only at the start.");
         if (port is not ("" or "0") && port[0] is not ('+' or '-'))
             return $"{host}:{port}";
         if (clientPort is not null && int.TryParse(port is "" ? "0" : port, out var offset))

@@ -37,6 +37,8 @@ internal static partial class ServerTlsImport
                 backend.Set("proto", "h2");
             else
                 tls.SetList("alpn", names.Where(name => name != "h2"));
+            if (names is ["h2", _, ..])
+                warnings.BuiltIn(first.Line, "the protocol to servers is not negotiated, so HTTP/1.1 applies. Set proto = h2 for HTTP/2.");
         }
 
         if (first.GetOption("crt") is { } certificate)

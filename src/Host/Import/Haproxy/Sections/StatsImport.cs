@@ -63,6 +63,8 @@ internal static class StatsImport
     private static void WriteDedicated(HaproxySection section, string endpoint, HoconBlock pages, ImportWarnings warnings)
     {
         pages.SetQuoted("bind", endpoint);
+        warnings.BuiltIn(
+            section.Head, "this port serves all status pages and the metrics, not only the original path. Check who can reach it.");
         var (logins, admin) = (LoginsOf(section), section.Last("stats", "admin"));
         var mayAct = logins.Length > 0 && admin?.Words is [_, _, "if", "TRUE"];
         if (logins.Length > 0)

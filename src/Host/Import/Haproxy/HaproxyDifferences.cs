@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using HaActors.Host.Import.Haproxy.Syntax;
+
+namespace HaActors.Host.Import.Haproxy;
+
+/// <summary>Reports the built-in differences from HAProxy that affect the frontends and backends of a file.</summary>
+internal static partial class HaproxyDifferences
+{
+    /// <param name="sections">The sections that were imported.</param>
+    /// <param name="ha">The result of the import.</param>
+    public static void Report(ImmutableArray<HaproxySection> sections, HoconBlock ha, ImportWarnings warnings)
+    {
+        Statement[] global = [.. sections.Where(section => section.Head.Keyword == "global").SelectMany(section => section.Lines)];
+        foreach (var section in sections.Where(section => section.GeneratedFrom is null && (section.IsFrontend || section.IsBackend)))
+        {
+            foreach (var line in section.Lines.Prepend(section.Head))
+                ReportLine(line, section, warnings);
+            foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
+                ReportTls(bind, section, global, warnings);
+            if (section.Last("balance") is null && section.Lines.Count(line => line.Keyword == "server") > 1)
+                warnings.BuiltIn(section.Head, "without balance, round robin applies, as in HAProxy before 3.3.", WarningGrade.Cosmetic);
+        }
+
+        if (ha.Has("frontends") && sections.FirstOrDefault(section => section.IsFrontend) is { } first)
+            ReportConnectionLimits(ha.Block("frontends"), first.Head, global.LastOrDefault(line => line.Keyword == "maxconn"), warnings);
+    }
+
+    private static void ReportLine(Statement line, HaproxySection section, ImportWarnings warnings)
+    {
+        switch (line.Keyword)
+        {
+            case "frontend" or "backend" or "listen" or "server" when line[1].Length > 0 && ImportNames.Sanitize(line[1]) != line[1]:
+                warnings.BuiltIn(
+                    line, "dots and colons in names become dashes. Update scripts and dashboards that use them.", WarningGrade.Cosmetic);
+                break;
+            case "acl" or "http-request" or "use_backend" or "use-server" or "redirect"
+                when section.IsHttp && line.From(line.Keyword == "acl" ? 2 : 1).Any(PathTest().IsMatch):
+                warnings.BuiltIn(
+                    line, "rules read the normalized path, so //a and /%61 match /a. Set path-matching = raw for HAProxy's behaviour.");
+                break;
+            case "balance" when section.HasServers && line == section.Last("balance") && IsHash(line):
+                warnings.BuiltIn(line, "hashes select other servers than HAProxy's do, so clients may change servers at the migration.");
+                break;
+            case "stick" when line[2] != "dst":
+                warnings.BuiltIn(line, "stick tables start empty, so clients may change servers at the migration.");
+                break;
+        }
+
+        static bool IsHash(Statement balance) => balance[1].Split('(')[0] is "source" or "uri" or "hdr" or "hash";
+    }
+
+    private static void ReportTls(Statement bind, HaproxySection section, Statement[] global, ImportWarnings warnings)
+    {
+        var options = global.Where(line => line.Keyword == "ssl-default-bind-options").Append(bind).SelectMany(line => line.Words);
+        if (!options.Any(word => word is "ssl-min-ver" or "no-tlsv11" or "force-tlsv12" or "force-tlsv13"))
+            warnings.BuiltIn(bind, "clients need at least TLS 1.2, as in HAProxy since 2.2. Check that none is older.");
+
+        var ciphers = bind.Words.IndexOf("ciphers") is > 0 and var at
+            ? bind[at + 1]
+            : global.LastOrDefault(line => line.Keyword == "ssl-default-bind-ciphers")?[1];
+        if (ciphers is null)
+            warnings.BuiltIn(bind, "TLS 1.2 offers only ECDHE ciphers with AEAD. Set tls.ciphers if clients need others.");
+        else if (DheCipher().IsMatch(ciphers))
+            warnings.BuiltIn(bind, "DHE ciphers are not offered. Check that all clients support another cipher of the list.");
+
+        if (section.IsHttp && !bind.Words.Any(word => word is "alpn" or "no-alpn"))
+            warnings.BuiltIn(bind, "HTTP/2 is offered, as in HAProxy since 2.8. Set tls.alpn = [] to turn it off.");
+    }
+
+    private static void ReportConnectionLimits(HoconBlock frontends, Statement first, Statement? global, ImportWarnings warnings)
+    {
+        var limits = frontends.Keys.Select(name => long.TryParse(frontends.Block(name).Value("maxconn"), out var own) ? own : 0).ToArray();
+        if (limits.Contains(0))
+            warnings.BuiltIn(first, "a frontend without maxconn accepts 10000 connections. Set maxconn if it needs more.");
+        if (long.TryParse(global?[1], out var total) && total > 0 && limits.Sum() > total)
+            warnings.BuiltIn(global!, "the global maxconn does not limit the sum of all frontends. Lower the maxconn of each if it must.");
+    }
+
+    [GeneratedRegex(@"^(?:(?:path|pathq|url|base)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:,|$)|replace-(?:path|pathq|uri)$)")]
+    private static partial Regex PathTest();
+
+    [GeneratedRegex(@"(?:^|[:, ])k?(?:DHE?|EDH)\b")]
+    private static partial Regex DheCipher();
+}

@@ -1,0 +1,49 @@
+using System.Collections.Immutable;
+
+namespace HaActors.Host.Import.Keepalived;
+
+/// <summary>Reports repeated definitions, and the built-in differences from keepalived that affect a file.</summary>
+internal static class KeepalivedDifferences
+{
+    /// <summary>Keeps the first definition of each name or address, so that a later one cannot overwrite parts of it.</summary>
+    public static ImmutableArray<KeepalivedBlock> WithoutDuplicates(ImmutableArray<KeepalivedBlock> blocks, ImportWarnings warnings)
+    {
+        var seen = new HashSet<string>();
+        var kept = ImmutableArray.CreateBuilder<KeepalivedBlock>();
+        foreach (var block in blocks)
+        {
+            var isDefinition = block.Keyword is "vrrp_instance" or "vrrp_sync_group" or "vrrp_script" or "virtual_server" or "real_server";
+            var protocol = block.Last("protocol")?.Head[1].ToUpperInvariant() ?? "TCP";
+            if (isDefinition && !seen.Add($"{string.Join(' ', block.Head.Words)} {protocol}"))
+                warnings.Changed(block.ConsumeAll(), "not imported: it is already defined. Keep only one of the definitions.");
+            else
+                kept.Add(block.Keyword == "virtual_server" ? block with { Inner = WithoutDuplicates(block.Inner, warnings) } : block);
+        }
+
+        return kept.ToImmutable();
+    }
+
+    /// <summary>Call this after the translation, because only translated lines are affected.</summary>
+    public static void Report(ImmutableArray<KeepalivedBlock> blocks, ImportWarnings warnings)
+    {
+        foreach (var (line, inner) in blocks.Where(block => block.Head.IsConsumed(0)))
+        {
+            if (line.Keyword is "HTTP_GET" or "SSL_GET")
+                warnings.BuiltIn(line, "HTTP checks use HTTP/1.1, and their timeout covers the whole check instead of each step.");
+            else if (line.Keyword == "SMTP_CHECK")
+                warnings.BuiltIn(line, "the timeout of an SMTP check covers the whole check instead of each step.");
+            else if (line.Keyword.Split('_')[0] == "notify")
+                ReportProgram(line, warnings);
+            Report(inner, warnings);
+        }
+    }
+
+    private static void ReportProgram(Statement line, ImportWarnings warnings)
+    {
+        warnings.BuiltIn(line, "notify programs are stopped after notify-timeout. Raise it for those that take longer.");
+        if (line.Keyword == "notify")
+            warnings.BuiltIn(line, "notify programs receive the priority that the cluster assigns, not the one in the file.");
+        if (ReplacedPrograms.Find(line[1], "") is { } program)
+            warnings.NeedsAction(line, $"the program appears to control {program}, which HaActors replaces. Update or remove it.");
+    }
+}

@@ -1,0 +1,60 @@
+namespace HaActors.Host.Tests.Import;
+
+/// <summary>Each built-in difference is reported if it affects the input, and only then.</summary>
+public sealed class BuiltInDifferenceTests
+{
+    private const string Tls = "bind *:443 ssl crt /a.pem";
+    private const string Tracked = "stick-table type ip size 1k store conn_cur\nhttp-request track-sc0 src\nhttp-request ";
+    private const string Checked = "server b 10.0.10.5:80 check\nbalance roundrobin\n";
+
+    [Theory]
+    [InlineData("normalized path", "http-request deny if { path_beg /a }", "http-request deny if { url_param(a) 1 }")]
+    [InlineData("normalized path", "http-request replace-path /a(.*) /b", "acl path src 10.0.0.1")]
+    [InlineData("at least TLS 1.2", Tls, Tls + " ssl-min-ver TLSv1.2")]
+    [InlineData("only ECDHE", Tls, Tls + " ciphers ECDHE+AESGCM")]
+    [InlineData("DHE ciphers are not", Tls + " ciphers ECDHE+AESGCM:DHE+AESGCM", Tls + " ciphers ECDHE+AESGCM:!DHE")]
+    [InlineData("HTTP/2 is offered", Tls, Tls + " alpn h2")]
+    [InlineData("round robin", "server b 10.0.10.5:80", Checked)]
+    [InlineData("hashes select", "balance source", "balance leastconn")]
+    [InlineData("start empty", "stick-table type ip size 1k\nstick on src", "")]
+    [InlineData("as a limit", Tracked + "tarpit if { sc0_conn_cur gt 9 }", Tracked + "deny if { sc0_conn_cur gt 9 }")]
+    [InlineData("10000 connections", "", "maxconn 5")]
+    [InlineData("sum of all frontends", "frontend b\nbind *:81\nglobal\nmaxconn 5", "global\nmaxconn 5")]
+    [InlineData("as Host", Checked + "option httpchk", Checked + "option httpchk\nhttp-check send hdr Host a")]
+    [InlineData("rejects the user", Checked + "option mysql-check user a", Checked + "option mysql-check")]
+    [InlineData("ServerHello", Checked + "option ssl-hello-chk", Checked)]
+    [InlineData("not serving", Checked + "option httpchk POST /grpc.health.v1.Health/Check", Checked)]
+    [InlineData("HAPROXY_PROXY_NAME", Checked + "option external-check\nexternal-check command /bin/true", Checked)]
+    [InlineData("covers connecting", Checked + "option httpchk\ntimeout check 9s", Checked + "timeout check 9s")]
+    [InlineData("every 30 seconds", "server b b.test:80", "server b localhost:80")]
+    [InlineData("become dashes", "server b.c 10.0.10.5:80", "server b_c 10.0.10.5:80")]
+    [InlineData("not negotiated", "backend b\nserver b 10.0.10.5:80 ssl alpn h2,http/1.1", "backend b\nserver b 10.0.10.5:80 ssl alpn h2")]
+    [InlineData("all status pages", "listen b\nmode http\nbind *:81\nstats uri /lb", "")]
+    public void Haproxy_difference_is_reported_once_if_it_applies(string text, string affected, string unaffected)
+    {
+        Assert.Single(Import(affected), warning => warning.Contains(text, StringComparison.Ordinal));
+        Assert.DoesNotContain(Import(unaffected), warning => warning.Contains(text, StringComparison.Ordinal));
+
+        static string[] Import(string lines) =>
+            [.. ImportRun.Of(haproxy: $"listen a\nmode http\nbind *:80\nserver a 10.0.10.4:80\n{lines}\n").BuiltInDifferences];
+    }
+
+    [Theory]
+    [InlineData("raised to 50", "track_interface { eth1 weight -5 }", "track_interface { eth1 weight -50 }")]
+    [InlineData("cluster assigns", "notify /bin/true", "notify_master /bin/true")]
+    [InlineData("notify-timeout", "notify_master /bin/true", "")]
+    [InlineData("default account", "notify_master /bin/true", "notify_master /bin/true nobody")]
+    [InlineData("adverts also list", "virtual_ipaddress_excluded { 10.0.10.8 }", "virtual_ipaddress_excluded { 2001:db8::8 }")]
+    [InlineData("each step", "}\nvirtual_server 10.0.10.9 80 {\nreal_server 10.0.10.4 80 { HTTP_GET { } }", "")]
+    public void Keepalived_difference_is_reported_once_if_it_applies(string text, string affected, string unaffected)
+    {
+        Assert.Single(Import(affected), warning => warning.Contains(text, StringComparison.Ordinal));
+        Assert.DoesNotContain(Import(unaffected), warning => warning.Contains(text, StringComparison.Ordinal));
+
+        static string[] Import(string lines) =>
+        [
+            .. ImportRun.Of($"vrrp_instance a {{\ninterface eth0\nvirtual_router_id 7\nvirtual_ipaddress {{ 10.0.10.9/16 }}\n{lines}\n}}")
+                .BuiltInDifferences,
+        ];
+    }
+}
