@@ -54,7 +54,7 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
         var bytes = new MemoryStream();
         try
         {
-            (stream as SslStream)?.AuthenticateAsClient(Url.Host);
+            (stream as SslStream)?.AuthenticateAsClient(TlsOptions());
             stream.Write(Encoding.ASCII.GetBytes(head + (Method == "STALL" ? "" : "Connection: close\r\n\r\n")));
             stream.CopyTo(bytes);
         }
@@ -65,6 +65,11 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
 
         return FormatResponse(Encoding.UTF8.GetString(Decompress(bytes.ToArray())));
     }
+
+    /// <summary>A fragment in the URL names the only cipher suite to offer, which also determines the TLS version.</summary>
+    private SslClientAuthenticationOptions TlsOptions() => Url.Fragment is ['#', .. var cipher] && OperatingSystem.IsLinux()
+        ? new() { TargetHost = Url.Host, CipherSuitesPolicy = new CipherSuitesPolicy([Enum.Parse<TlsCipherSuite>(cipher)]) }
+        : new() { TargetHost = Url.Host };
 
     /// <summary>Decodes a chunked gzip response, because compressed output differs between libraries.</summary>
     private static byte[] Decompress(byte[] response)
