@@ -18,6 +18,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "option external-check\nexternal-check command /bin/true", "HAPROXY_SERVER_ADDR=")]
     [InlineData("", "stick-table type ip size 1k\nstick on src", "expire = 8760h")]
     [InlineData("", "server b unix@/app.sock\nglobal\nchroot /jail", "unix:/jail/app.sock")]
+    [InlineData("", "option httpchk\nhttp-check expect status 200\noption ssl-hello-chk", "type = tls")]
     [InlineData("", "option redispatch 0", "redispatch = never")]
     [InlineData("", "option redispatch\nserver b 10.0.10.5:80", "redispatch = each")]
     [InlineData("", "option redispatch\nserver b 10.0.10.5:80 backup", "redispatch = last")]

@@ -58,6 +58,22 @@ public sealed class KeepalivedFidelityTests
     public void Program_without_a_user_keeps_the_default_account_of_keepalived(string block, string line) =>
         Assert.Matches("script-user = \"(root|keepalived_script)\"", ImportRun.Of($"{block}\n{Instance(line)}").Text);
 
+    [Theory]
+    [InlineData("'/bin/echo a b'", "/bin/echo|a|b")]
+    [InlineData("\"/bin/echo 'a b'\"", "/bin/sh|-c|/bin/echo 'a b'")]
+    [InlineData("\"/bin/echo \\\"a b\\\"\"", "/bin/sh|-c|/bin/echo \"a b\"")]
+    public void Command_may_use_either_kind_of_quotes(string command, string expected) => Assert.Equal(
+        expected, string.Join('|', Assert.Single(ImportRun.Of(Instance($"notify_master {command}")).AssertValid().Vips).Notify.Master));
+
+    [Fact]
+    public void Script_that_is_only_named_after_haproxy_is_kept_with_a_warning()
+    {
+        var import = ImportRun.Of("vrrp_script chk_haproxy { script /bin/true }\n" + Instance("track_script { chk_haproxy }"));
+
+        Assert.Single(import.AssertValid().Tracks);
+        Assert.Contains("requires = [BACKEND]", Assert.Single(import.Warnings));
+    }
+
     [Fact]
     public void Repeated_instance_does_not_overwrite_the_first()
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Import.Haproxy.Sections;
 using HaActors.Host.Import.Haproxy.Syntax;
 
 namespace HaActors.Host.Import.Haproxy;
@@ -18,8 +19,8 @@ internal static class HaproxyAudit
             section => section.HasServers),
         (Lines("option *chk|*-check, http-check, tcp-check, external-check, timeout check", "Needs a server with a check."),
             section => section.HasServers && section.Lines.Any(line => line.Keyword != "timeout" && line.Words.Contains("check"))),
-        (Lines("http-check", "Needs option httpchk."), section => section.Last("option", "httpchk") is not null),
-        (Lines("tcp-check", "Needs option tcp-check."), section => section.Last("option", "tcp-check") is not null),
+        (Lines("http-check", "Needs option httpchk."), section => CheckOptionOf(section) == "httpchk"),
+        (Lines("tcp-check", "Needs option tcp-check."), section => CheckOptionOf(section) == "tcp-check"),
     ];
 
     /// <param name="served">The sections without the one that became <c>admin.http</c>, to which <c>defaults</c> do not apply.</param>
@@ -47,6 +48,9 @@ internal static class HaproxyAudit
 
     public static bool IsIgnored(Statement line, HaproxySection section) => (section.IsFrontend || section.IsBackend)
         && Requirements.Any(each => each.Lines.Match("proxy", line.Words.AsSpan()) > 0 && !each.ApplyTo(section));
+
+    private static string? CheckOptionOf(HaproxySection section) =>
+        section.Lines.LastOrDefault(line => line.Keyword == "option" && CheckImport.IsOption(line[1]))?[1];
 
     private static KeywordNote Lines(string phrases, string reason) => KeywordNote.NoEffect("proxy", phrases, reason);
 }

@@ -16,6 +16,8 @@ internal static partial class HaproxyDifferences
         {
             foreach (var line in section.Lines.Prepend(section.Head))
                 ReportLine(line, section, warnings);
+            if (section.IsHttp && section.Lines.FirstOrDefault(SuggestsForwardProxy) is { } hint)
+                warnings.BuiltIn(hint, "CONNECT gets status 501, and absolute URIs become paths. Use mode tcp for forward proxies.");
             foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
                 ReportTls(bind, section, global, warnings);
             if (section.Last("balance") is null && section.Lines.Count(line => line.Keyword == "server") > 1)
@@ -50,6 +52,11 @@ internal static partial class HaproxyDifferences
         static bool IsHash(Statement balance) => balance[1].Split('(')[0] is "source" or "uri" or "hdr" or "hash";
     }
 
+    /// <summary>True if the line tests for CONNECT, or has the usual port of Squid or Privoxy.</summary>
+    private static bool SuggestsForwardProxy(Statement line) =>
+        line.Words.Any(word => word.TrimStart('!') == "METH_CONNECT" || (word == "CONNECT" && line.Words.Contains("method")))
+        || (line.Keyword is "bind" or "server" && line[line.Keyword == "bind" ? 1 : 2].Split(':')[^1] is "3128" or "8118");
+
     private static void ReportTls(Statement bind, HaproxySection section, Statement[] global, ImportWarnings warnings)
     {
         var options = global.Where(line => line.Keyword == "ssl-default-bind-options").Append(bind).SelectMany(line => line.Words);
@@ -80,6 +87,6 @@ internal static partial class HaproxyDifferences
     [GeneratedRegex(@"^(?:(?:path|pathq|url|base)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:,|$)|replace-(?:path|pathq|uri)$)")]
     private static partial Regex PathTest();
 
-    [GeneratedRegex(@"(?:^|[:, ])k?(?:DHE?|EDH)\b")]
+    [GeneratedRegex(@"(?:^|[:, ])(?:k?(?:DHE?|EDH)|HIGH|ALL|DEFAULT)\b")]
     private static partial Regex DheCipher();
 }

@@ -79,13 +79,21 @@ internal sealed class KeepalivedParser
     {
         var words = ImmutableArray.CreateBuilder<string>();
         var word = new StringBuilder();
-        bool inWord = false, quoted = false;
+        var (inWord, quote) = (false, '\0');
         for (var i = 0; i < line.Length; i++)
         {
-            var c = line[i];
-            if (c == '"')
+            var (c, quoted) = (line[i], quote != '\0');
+
+            // Only the command of a program may have single quotes and escaped quotes.
+            var isCommand = words.Count > 0
+                && (words[0] is "script" or "misc_path" || words[0].StartsWith("notify", StringComparison.Ordinal));
+            if (quoted && isCommand && c == '\\' && i + 1 < line.Length && line[i + 1] == quote)
             {
-                quoted = !quoted;
+                word.Append(line[++i]);
+            }
+            else if (quoted ? c == quote : c == '"' || (c == '\'' && isCommand))
+            {
+                quote = quoted ? '\0' : c;
                 inWord = true;
             }
             else if (!quoted && c == '\\' && i + 1 < line.Length && line[i + 1] is '!' or '#')

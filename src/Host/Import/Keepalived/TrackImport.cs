@@ -164,6 +164,8 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                 // keepalived.conf(5): a script's timeout defaults to its interval. The HaActors default is 1 s.
                 if (block.Last("timeout") is null && ImportDurations.TryParse(block.Value("interval"), 1000) is { } interval)
                     track.Set("timeout", ImportDurations.Format(interval));
+                if (block.Head[1].Contains("haproxy", StringComparison.OrdinalIgnoreCase))
+                    warnings.NeedsAction(block.Head, "if this script checks that haproxy is running, replace it by requires = [BACKEND].");
                 if (block.Last("user") is null)
                     global.WriteDefaultUser(track, block.Head);
                 break;

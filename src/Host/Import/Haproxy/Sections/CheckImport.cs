@@ -74,6 +74,8 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         {
             "http" or "https" when !check.Has("host") =>
                 "HTTP checks use HTTP/1.1 and send the server's address as Host. Set check.host if the server needs a name.",
+            "tcp" when server.Has("send-proxy") || server.Has("send-proxy-v2") =>
+                "TCP checks send no PROXY header. Check that the servers tolerate connections without one.",
             "grpc" => "the gRPC check also fails if the service reports that it is not serving.",
             "mysql" or "postgresql" when check.Has("user") =>
                 "database checks pass even if the server rejects the user. Set check.password to require a login.",
