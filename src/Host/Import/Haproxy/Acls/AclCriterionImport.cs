@@ -62,7 +62,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return unknown with { Reason = "it depends on a rule that is not imported" };
         if (isResponse && words[0].StartsWith("req.", StringComparison.Ordinal))
             return unknown;
-        ImmutableArray<AclPattern> all =
+        var all =
             match == "reg" ? [.. patterns.All.Select(pattern => pattern with { Text = PosixClasses.Expand(pattern.Text) })] : patterns.All;
         var formula = TryTranslate(sample, match, all, lines => Formula.Test.Of(name, ByFile(lines), at)) ?? unknown;
         if (fetch is not { Name: "hdr" or "hdr_ip", Arguments: [var header, _] }
