@@ -8,7 +8,7 @@ services:
     # Longer than ha.node.shutdown-timeout.
     stop_grace_period: 90s
     cap_drop: [ALL]
-    cap_add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE, SYS_NICE, IPC_LOCK, SETUID, SETGID]
+    cap_add: [NET_ADMIN, NET_RAW, NET_BIND_SERVICE, SYS_NICE, IPC_LOCK, SETUID, SETGID, KILL]
     ulimits:
       nofile: 1048576
     volumes:

@@ -11,6 +11,8 @@ namespace HaActors.Host.Preflight;
 /// <param name="FirstUnprivilegedPort">The lowest port that needs no capability to bind (ip(7), ip_unprivileged_port_start).</param>
 internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
 {
+    private const int Kill = 5;
+    private const int SetUser = 7;
     private const int NetBindService = 10;
     private const int NetAdmin = 12;
     private const int NetRaw = 13;
@@ -54,6 +56,8 @@ internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
     {
         if (!Has(NetAdmin))
             yield return "The process lacks CAP_NET_ADMIN, so VIPs, mode kernel and bans in the kernel are unavailable.";
+        if (Has(SetUser) && !Has(Kill) && ConfiguredProgram.Of(settings.Services).Any())
+            yield return "The process lacks CAP_KILL, so it cannot end a hanging program that runs as another user.";
 
         var sysctls = settings.Services.Vips.Where(vip => vip.Addresses.Any(prefix => !Subnets.IsV6(prefix.Address)))
             .Select(vip => vip.Interface).Distinct().SelectMany(ArpSettings.FindReadOnly).ToList();

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using HaActors.Host.Config;
 using HaActors.Host.Config.Values;
 using HaActors.Host.Preflight;
@@ -74,8 +75,25 @@ public sealed class StartCheckTests
     }
 
     [Fact]
+    public void Missing_capability_to_end_programs_is_reported()
+    {
+        var settings = TestConfig.ReadValid(TestConfig.Node + "ha.track.ready { type = script, command = /bin/true }");
+        Assert.Empty(All.Restrictions(settings));
+        Assert.Contains("CAP_KILL", Assert.Single((All with { Effective = ~(1UL << 5) }).Restrictions(settings)));
+    }
+
+    [Theory]
+    [InlineData("systemd/haactors.service", "CapabilityBoundingSet=")]
+    [InlineData("packaging/compose.yaml", "cap_add:")]
+    public void Shipped_capabilities_allow_ending_programs_of_another_user(string file, string key) =>
+        Assert.Contains(File.ReadLines(InRepository(file)), line => line.Contains(key) && line.Contains("KILL"));
+
+    [Fact]
     public void Privileges_of_this_process_can_be_read()
     {
         Assert.InRange(Privileges.OfThisProcess().FirstUnprivilegedPort, 0, 65535);
     }
+
+    private static string InRepository(string path, [CallerFilePath] string file = "") =>
+        Path.Combine(Path.GetDirectoryName(file)!, "../../..", path);
 }
