@@ -4,7 +4,7 @@ using HaActors.Net.Providers;
 
 namespace HaActors.Host.Preflight;
 
-/// <summary>Finds unusable or exposed credentials of providers, and timeouts that would cut a planned move short.</summary>
+/// <summary>Finds unusable or exposed credentials, timeouts that would cut a planned move short, and tight call limits.</summary>
 internal static class ProviderWarnings
 {
     // The end of a stop is reserved for leaving the cluster.
@@ -17,6 +17,14 @@ internal static class ProviderWarnings
             var path = $"ha.providers.{provider.Name}";
             if (settings.ShutdownTimeout - StopOverhead <= provider.Timings.ClaimDelay + provider.Timings.SwitchTime)
                 yield return $"{path}.switch-time: a stopping node exits before the provider has switched. Raise ha.node.shutdown-timeout.";
+            var addresses = settings.Services.Vips.Where(vip => vip.Provider == provider).Sum(vip => vip.Addresses.Length);
+            var neededCalls = Math.Ceiling(2 * addresses * (TimeSpan.FromHours(1) / provider.Timings.Interval));
+            if (neededCalls > provider.Timings.CallsPerHour)
+            {
+                yield return $"{path}.calls-per-hour = {provider.Timings.CallsPerHour}: too low to query all addresses at each interval. "
+                    + $"Raise it to {neededCalls:0}, or raise {path}.interval.";
+            }
+
             if (provider.Type == ProviderType.Program)
                 continue;
 

@@ -47,6 +47,14 @@ public sealed class ProviderReaderTests
         Assert.Equal("ha.vips.web.provider", TestConfig.ReadSingleError(Cloud + line).Path);
 
     [Fact]
+    public void Check_warns_if_routine_queries_exceed_their_share_of_the_calls()
+    {
+        const string text = Programs + "ha.node.shutdown-timeout = 30s\nha.providers.p.calls-per-hour = ";
+        Assert.Empty(ProviderWarnings.Find(TestConfig.ReadValid(text + "240")));
+        Assert.Contains("Raise it to 240", Assert.Single(ProviderWarnings.Find(TestConfig.ReadValid(text + "239"))));
+    }
+
+    [Fact]
     public void Check_warns_of_a_short_shutdown_a_missing_token_and_plain_HTTP() => Assert.Collection(
         ProviderWarnings.Find(TestConfig.ReadValid(Dedicated + "ha.providers.p.url = \"http://api.invalid\"")),
         warning => Assert.Contains("shutdown-timeout", warning),
