@@ -19,12 +19,14 @@ public sealed class ProgramProviderTests : IDisposable
     [Theory]
     [InlineData("echo $HA_NODE,$HA_SERVER,$HA_ADDRESS", "h1,11,203.0.113.7")]
     [InlineData("echo None", null)]
+    [InlineData(@"printf '11\r\n'", "11")]
     public async Task Query_returns_the_printed_server(string script, string? server) =>
         Assert.Equal(new RouteTarget(server), await Create(["/bin/sh", "-c", script]).QueryAsync(Address, _timeout.Token));
 
     [Theory]
     [InlineData("true")]
     [InlineData("echo connection refused")]
+    [InlineData(@"printf '11\t12\377'")]
     [InlineData("echo 11; exit 1")]
     public Task Query_without_a_clear_result_fails(string script) =>
         Assert.ThrowsAsync<ProviderException>(() => Create(["/bin/sh", "-c", script]).QueryAsync(Address, _timeout.Token));
@@ -32,16 +34,21 @@ public sealed class ProgramProviderTests : IDisposable
     [Fact]
     public async Task Aws_example_reassigns_the_address()
     {
-        // PATH has only this mock, so a real CLI cannot run.
-        File.WriteAllText($"{_folder}/aws", $"#!/bin/sh\necho \"$*\" >>{_folder}/calls\necho eni-2\n");
-        File.SetUnixFileMode($"{_folder}/aws", UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        var aws = Create(["/usr/bin/env", $"PATH={_folder}", Example("aws")], "eu-west-1", "vpc-1");
+        var aws = CreateAws($"echo \"$*\" >>{_folder}/calls; echo a warning >&2; echo eni-2");
 
         Assert.Equal(new RouteTarget("eni-2"), await aws.QueryAsync(Address, _timeout.Token));
         await aws.ClaimAsync(Address, _timeout.Token);
         var calls = File.ReadAllLines($"{_folder}/calls");
         Assert.EndsWith("Name=vpc-id,Values=vpc-1 Name=addresses.private-ip-address,Values=203.0.113.7", calls[0]);
         Assert.EndsWith("--allow-reassignment --network-interface-id 11 --private-ip-addresses 203.0.113.7", calls[1]);
+    }
+
+    [Fact]
+    public async Task Aws_example_shows_the_error_of_the_CLI()
+    {
+        var aws = CreateAws(@"printf '\nAn error occurred\n' >&2; exit 254");
+        var error = await Assert.ThrowsAsync<ProviderException>(() => aws.ClaimAsync(Address, _timeout.Token));
+        Assert.EndsWith("An error occurred", error.Message);
     }
 
     [Fact]
@@ -64,6 +71,14 @@ public sealed class ProgramProviderTests : IDisposable
     {
         _timeout.Dispose();
         Directory.Delete(_folder, recursive: true);
+    }
+
+    private ProgramProvider CreateAws(string mock)
+    {
+        // PATH has only this mock, so a real CLI cannot run.
+        File.WriteAllText($"{_folder}/aws", $"#!/bin/sh\n{mock}\n");
+        File.SetUnixFileMode($"{_folder}/aws", UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        return Create(["/usr/bin/env", $"PATH={_folder}", Example("aws")], "eu-west-1", "vpc-1");
     }
 
     private async Task ServeOvhAsync(TcpListener api, string method, string path, string body)

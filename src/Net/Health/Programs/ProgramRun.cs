@@ -137,6 +137,6 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
 
         var line = first.AsSpan(0, length);
         var end = line.IndexOf((byte)'\n');
-        return ProbeText.Printable(end < 0 ? line : line[..end]);
+        return ProbeText.Printable((end < 0 ? line : line[..end]).TrimEnd((byte)'\r'));
     }
 }
