@@ -6,10 +6,21 @@ namespace HaActors.Net.Providers;
 /// <summary>Failover IPs of Hetzner's dedicated servers (robot.hetzner.com/doc/webservice). A server's ID is its main address.</summary>
 internal sealed class HetznerDedicated(ProviderSettings settings, HetznerApi api) : IAddressProvider
 {
+    // All addresses are queried at the same moment. With a wrong password, three parallel logins would get the node blocked.
+    private readonly SemaphoreSlim _queryLock = new(1, 1);
+
     public async Task<RouteTarget> QueryAsync(IPAddress address, CancellationToken cancel)
     {
-        var failover = (await api.SendAsync($"/failover/{address}", null, cancel).ConfigureAwait(false))["failover"]!;
-        return new RouteTarget((string?)failover["active_server_ip"] is { } server ? IPAddress.Parse(server).ToString() : null);
+        await _queryLock.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            var failover = (await api.SendAsync($"/failover/{address}", null, cancel).ConfigureAwait(false))["failover"]!;
+            return new RouteTarget((string?)failover["active_server_ip"] is { } server ? IPAddress.Parse(server).ToString() : null);
+        }
+        finally
+        {
+            _queryLock.Release();
+        }
     }
 
     public async Task ClaimAsync(IPAddress address, CancellationToken cancel)

@@ -13,7 +13,9 @@ public static class TokenFile
     {
         try
         {
-            using var reader = File.OpenText(provider.TokenFile);
+            // A named pipe has no length, and opening it would block for ever.
+            var file = File.ResolveLinkTarget(provider.TokenFile, returnFinalTarget: true) ?? new FileInfo(provider.TokenFile);
+            using var reader = file is FileInfo { Exists: true, Length: 0 } ? StreamReader.Null : File.OpenText(provider.TokenFile);
             var buffer = new char[MaxLength];
             var text = new string(buffer, 0, reader.ReadBlock(buffer)).Trim();
             var isLogin = provider.Type == ProviderType.HetznerDedicated;

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Providers;
@@ -79,6 +80,18 @@ public sealed class HetznerTests : IDisposable
         await robot.ClaimAsync(Address, default);
     }
 
+    [Fact]
+    public async Task Dedicated_tries_a_wrong_login_once_for_all_addresses()
+    {
+        var (robot, respond) = (Create(ProviderType.HetznerDedicated, (401, ""), (401, ""), (401, "")), new TaskCompletionSource());
+        _api.MayRespond = respond.Task;
+        var queries = Enumerable.Range(1, 3).Select(host => robot.QueryAsync(IPAddress.Parse($"203.0.113.{host}"), default)).ToList();
+        respond.SetResult();
+
+        await Task.WhenAll(queries.Select(FailureOf));
+        Assert.Single(_api.Requests);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("one\ntwo")]
@@ -87,6 +100,18 @@ public sealed class HetznerTests : IDisposable
         var cloud = Create(ProviderType.HetznerCloud, (200, List));
         File.WriteAllText(_tokenFile, token);
         Assert.Equal($"{_tokenFile} must contain one line with the API token", await FailureOf(cloud.QueryAsync(Address, default)));
+    }
+
+    [Fact]
+    public async Task Named_pipe_as_token_file_is_rejected_instead_of_blocking()
+    {
+        var cloud = Create(ProviderType.HetznerCloud);
+        File.Delete(_tokenFile);
+        using var mkfifo = Process.Start("mkfifo", [_tokenFile]);
+        await mkfifo.WaitForExitAsync();
+
+        var query = Task.Run(() => cloud.QueryAsync(Address, default)).WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Contains("must contain one line", await FailureOf(query));
     }
 
     public void Dispose()
@@ -115,11 +140,14 @@ public sealed class HetznerTests : IDisposable
 
         public List<string> Requests { get; } = [];
 
+        public Task MayRespond { get; set; } = Task.CompletedTask;
+
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var (status, body) = Responses[Requests.Count];
             var content = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
             Requests.Add($"{request.Method} {request.RequestUri!.PathAndQuery} {request.Headers.Authorization} {content}");
+            await MayRespond;
             return new((HttpStatusCode)status) { Content = new StringContent(body), Headers = { { "Retry-After", "600" } } };
         }
     }
