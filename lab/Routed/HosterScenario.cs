@@ -30,6 +30,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         if (!isShort)
         {
             LateClaim();
+            MoveBack();
             foreach (var fault in Enum.GetValues<ApiFault>())
                 Crash(fault);
         }
@@ -82,6 +83,28 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         owner.Pbm("vip", "release", "-vip", "web");
     }
 
+    private void MoveBack()
+    {
+        reporter.Step("a planned move is reversed before the provider has switched");
+        var (delay, finish, owner) = (api.Delay, new TaskCompletionSource(), site.AwaitService(reporter));
+        api.Delay = node => node == owner ? delay(node) : finish.Task;
+        CheckNoLoss(reporter, lifetime: null, () =>
+        {
+            site.Move(reporter, site.After(owner));
+            reporter.Require(Patience, "the new owner claims the address", () => !api.IsIdle);
+            site.Move(reporter, owner);
+            site.AwaitService(reporter);
+            Thread.Sleep(RoundTrip);
+            finish.SetResult();
+            reporter.Require(Patience, "the late claim takes the route", () => site.NextHop != owner);
+            reporter.Check(LabSite.Fetch(Vip) is not null && site.NextHop != owner, "a client is served before the route returns");
+            site.AwaitService(reporter);
+        });
+        api.Delay = delay;
+        reporter.Await(Patience, "no address is left on lo", () => !site.Nodes.Any(IsOnLoopback));
+        owner.Pbm("vip", "release", "-vip", "web");
+    }
+
     private void Crash(ApiFault fault)
     {
         reporter.Step($"the owner is killed, API fault: {fault}");
@@ -92,8 +115,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
             AwaitUnserved(site.After(owner), "provider hoster has not confirmed");
         Thread.Sleep(fault == ApiFault.None ? TimeSpan.Zero : RoundTrip);
         api.Fault = ApiFault.None;
-        reporter.Require(Patience, "another node takes over", () => site.Owner is { } next && next != owner);
-        AwaitAgreement();
+        AwaitAgreement(killed: owner);
         owner.Start();
     }
 
@@ -137,9 +159,11 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         reporter.Require(Patience, "a rival claims the address", () => api.Claims > claims);
     }
 
-    private void AwaitAgreement()
+    /// <param name="killed">A node that may still have the address but does not count as its owner.</param>
+    private void AwaitAgreement(LabNode? killed = null)
     {
-        var took = reporter.Require(Patience, "route and owner agree", () => api.IsIdle && site.Owner is { } node && site.NextHop == node);
+        var took = reporter.Require(Patience, "route and owner agree", () =>
+            api.IsIdle && site.Owner is { } node && node != killed && site.NextHop == node);
         reporter.RecordMeasurement($"agreement after {took.TotalSeconds:0.0} s");
         if (!isShort)
             reporter.CheckDuration(took, 2 * RoundTrip, "they agree");

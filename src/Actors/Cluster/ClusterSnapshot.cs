@@ -154,9 +154,10 @@ public sealed record ClusterSnapshot(
     public RouteStatus? RouteOf(string vip, string? node) =>
         node is null ? null : Reports.GetValueOrDefault(node)?.Routes?.FirstOrDefault(route => route.Vip == vip);
 
-    /// <summary>Whether the VIP's provider has confirmed the route to an owner other than this node.</summary>
+    /// <summary>Whether the VIP's provider has confirmed the route to another owner, and no claim of this node can undo that.</summary>
     public bool IsRoutedAwayFrom(string vip, string node) =>
-        Reports.Keys.Any(other => other != node && HasCurrentReport(other) && RouteOf(vip, other)?.IsRouted == true);
+        RouteOf(vip, node)?.HasLateClaim != true
+        && Reports.Keys.Any(other => other != node && HasCurrentReport(other) && RouteOf(vip, other)?.IsRouted == true);
 
     /// <summary>
     /// Whether every reachable member has reported and none has a newer plan. The snapshot is then complete enough to make or apply a plan.

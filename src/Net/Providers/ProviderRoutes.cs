@@ -118,7 +118,11 @@ public sealed class ProviderRoutes(IRedundancyEngine engine, WireMonitor wire, T
                 .. from route in _routes
                    group route.Value.StatusFor(route.Key.Vip) by route.Key.Vip into addresses
                    let worst = addresses.MinBy(status => (status.IsRouted, status.Error.Length == 0))
-                   select worst with { Claims = addresses.Sum(status => status.Claims) },
+                   select worst with
+                   {
+                       Claims = addresses.Sum(status => status.Claims),
+                       HasLateClaim = addresses.Any(status => status.HasLateClaim),
+                   },
             ];
             if (next.SequenceEqual(Current))
                 return;

@@ -29,7 +29,7 @@ internal sealed class RouteReconciler : IDisposable
     public RouteReconciler(IPAddress address, ProviderAccount account, TimeProvider time, Action onChanged)
     {
         (_address, _account, _time, _start, _onChanged) = (address, account, time, time.GetTimestamp(), onChanged);
-        _state = new RouteState { Provider = account.Settings };
+        _state = new RouteState(account.Settings);
         _timer = time.CreateTimer(_ => _ = CallIfDueAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -46,15 +46,18 @@ internal sealed class RouteReconciler : IDisposable
                 { Server: null } => $"{_address} is not assigned to a server",
                 var target => $"{_address} was last seen routed to server {target.Server}",
             };
-            return new RouteStatus(vip, _account.Settings.Name, _state.IsRouted, detail, _state.Error, _state.Claims);
+            return new RouteStatus(vip, _account.Settings.Name, _state.IsRouted, detail, _state.Error, _state.Claims)
+            {
+                HasLateClaim = _state.HasLateClaim,
+            };
         }
     }
 
     public void SetAccount(ProviderAccount account) => Update(() =>
     {
         if (account != _account)
-            _state.RequestQuery();
-        (_account, _state.Provider) = (account, account.Settings);
+            _state.SetProvider(account.Settings, Now);
+        _account = account;
     });
 
     public void SetOwner(bool isOwner) => Update(() => _state.SetOwner(isOwner, Now));

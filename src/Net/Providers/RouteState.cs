@@ -7,7 +7,7 @@ namespace HaActors.Net.Providers;
 internal readonly record struct ProviderCall(TimeSpan At, bool IsClaim, bool IsUrgent);
 
 /// <summary>Decides when to query and when to claim one address. It has no clock or I/O: times are offsets from any fixed start.</summary>
-internal sealed class RouteState
+internal sealed class RouteState(ProviderSettings provider)
 {
     // A backup queries too, so that an expired token shows before a failover needs it.
     private const int BackupIntervalFactor = 10;
@@ -21,15 +21,26 @@ internal sealed class RouteState
     private bool _isQueryWanted = true; // something has happened since the last query began
     private bool _isSuspect;            // a rival may have claimed since the last successful query began
     private bool _isElsewhere;          // according to the last call
+    private ClaimProgress _claim;
     private int _failures;
     private int _recentClaims;
     private TimeSpan _ownerSince;
+    private TimeSpan _providerSince;
     private TimeSpan _lastCallAt;
     private TimeSpan _failingSince;
     private TimeSpan _nextClaimAt;
     private TimeSpan _watchUntil;
+    private TimeSpan _claimExpiresAt;
 
-    public required ProviderSettings Provider { get; set; }
+    /// <summary>Tracks this node's last claim until it can no longer bring clients to a node that is not the owner.</summary>
+    private enum ClaimProgress
+    {
+        Closed,
+        Requested,
+        InEffect,
+    }
+
+    public ProviderSettings Provider { get; private set; } = provider;
 
     /// <summary>The result of the last successful query.</summary>
     public RouteTarget? Target { get; private set; }
@@ -41,6 +52,9 @@ internal sealed class RouteState
     /// <summary>An API outage alone does not change a route, so a confirmed route counts until there is a reason to doubt it.</summary>
     public bool IsRouted => _isOwner && _isVerified && IsHere && !(_isSuspect && Error.Length > 0);
 
+    /// <inheritdoc cref="RouteStatus.HasLateClaim"/>
+    public bool HasLateClaim => !_isOwner && _claim != ClaimProgress.Closed;
+
     public ProviderCall Next
     {
         get
@@ -51,8 +65,9 @@ internal sealed class RouteState
             if (_isOwner && _isElsewhere && claimAt <= retryAt)
                 return new ProviderCall(claimAt, IsClaim: true, IsUrgent: true);
 
+            var isWatching = HasLateClaim || (_isOwner && _lastCallAt < _watchUntil);
             var queryAt = _isQueryWanted ? _lastCallAt
-                : isUrgent || (_isOwner && _lastCallAt < _watchUntil) || (Error.Length > 0 && _failures <= MaxRetryDoublings) ? retryAt
+                : isUrgent || isWatching || (Error.Length > 0 && _failures <= MaxRetryDoublings) ? retryAt
                 : _lastCallAt + RoutineDelay;
             return new ProviderCall(queryAt, IsClaim: false, isUrgent);
         }
@@ -89,7 +104,13 @@ internal sealed class RouteState
     /// <summary>Queries at the short interval for as long as a claim that begins now can take.</summary>
     public void Watch(TimeSpan now) => _watchUntil = now + Timings.Timeout;
 
-    public void RequestQuery() => _isQueryWanted = true;
+    /// <summary>Applies changed settings. Results from another API, account or program confirm nothing.</summary>
+    public void SetProvider(ProviderSettings next, TimeSpan now)
+    {
+        if (next != Provider with { Name = next.Name, Timings = next.Timings })
+            (Target, _providerSince, _recentClaims, _nextClaimAt) = (null, now, 0, default);
+        (Provider, _isQueryWanted, _isElsewhere) = (next, true, false);
+    }
 
     public void OnCallStarted(ProviderCall call, TimeSpan now)
     {
@@ -97,6 +118,7 @@ internal sealed class RouteState
         if (!call.IsClaim)
             return;
 
+        (_claim, _claimExpiresAt) = (ClaimProgress.Requested, TimeSpan.MaxValue);
         // In a partition both sides have an owner. They must not use up the rate limit by taking the route from each other.
         var backOff = Timings.SwitchTime * (1 << Math.Min(_recentClaims++, MaxClaimDoublings));
         _nextClaimAt = now + (backOff < Timings.Interval ? backOff : Timings.Interval);
@@ -104,6 +126,9 @@ internal sealed class RouteState
 
     public void OnQueried(RouteTarget target, TimeSpan startedAt, TimeSpan now)
     {
+        if (startedAt < _providerSince)
+            return;
+
         (Target, _lastCallAt) = (target, now);
         _isVerified = startedAt >= _ownerSince;
         _isSuspect &= _isQueryWanted;
@@ -113,12 +138,19 @@ internal sealed class RouteState
             (Error, _failures) = ("", 0);
         if (IsHere && now > _watchUntil)
             _recentClaims = 0;
+        _claim = (_claim, IsHere) switch
+        {
+            _ when now >= _claimExpiresAt || IsRouted => ClaimProgress.Closed,
+            (ClaimProgress.Requested, true) => ClaimProgress.InEffect,
+            (ClaimProgress.InEffect, false) => ClaimProgress.Closed,
+            _ => _claim,
+        };
     }
 
     public void OnClaimed(TimeSpan now)
     {
-        (Error, _failures, _lastCallAt, _isQueryWanted) = ("", 0, now, _isOwner);
-        Claims++;
+        (Error, _failures, _lastCallAt, _isQueryWanted) = ("", 0, now, true);
+        OnClaimEnded(now);
         Watch(now);
     }
 
@@ -128,14 +160,22 @@ internal sealed class RouteState
         if (_failures == 0)
             _failingSince = now;
         _failures = Math.Min(_failures + 1, MaxRetryDoublings + 1);
+        if (now >= _claimExpiresAt)
+            _claim = ClaimProgress.Closed;
         if (!call.IsClaim)
             return;
 
         // A claim that timed out may still have effect.
-        Claims++;
+        OnClaimEnded(now);
         (_nextClaimAt, _recentClaims) = (default, Math.Max(0, _recentClaims - 1));
     }
 
     /// <summary>An urgent call has to wait for the call budget.</summary>
     public void OnThrottled() => Error = "the rate limit is reached (calls-per-hour, or the provider's own)";
+
+    private void OnClaimEnded(TimeSpan now)
+    {
+        Claims++;
+        _claimExpiresAt = now + Timings.Timeout;
+    }
 }

@@ -7,6 +7,11 @@ namespace HaActors.Net.Providers;
 /// <param name="Claims">Claims that have ended, with any result. The owner queries the route when another node's count changes.</param>
 public sealed record RouteStatus(string Vip, string Provider, bool IsRouted, string Detail, string Error, long Claims)
 {
+    /// <summary>
+    /// The node has lost the VIP, but its claim may still take effect, or has done so and the owner has not taken the route back yet.
+    /// </summary>
+    public bool HasLateClaim { get; init; }
+
     /// <summary>Describes the owner's status for operators.</summary>
     public string Describe() =>
         $"provider {Provider} has {(IsRouted ? "" : "not ")}confirmed the route: {Detail}{(Error.Length > 0 ? $"; {Error}" : "")}";

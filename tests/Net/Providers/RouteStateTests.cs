@@ -7,7 +7,7 @@ public sealed class RouteStateTests
     private static readonly RouteTarget Here = new("11");
     private static readonly RouteTarget Elsewhere = new("12");
 
-    private readonly RouteState _state = new() { Provider = TestProvider.Settings };
+    private readonly RouteState _state = new(TestProvider.Settings);
     private readonly List<double> _queries = [];
     private readonly List<double> _claims = [];
     private RouteTarget _route = Elsewhere;
@@ -111,6 +111,72 @@ public sealed class RouteStateTests
         OwnUntil(100);
         Assert.False(_state.IsRouted);
         Assert.Empty(_claims);
+    }
+
+    [Fact]
+    public void Changed_provider_must_confirm_the_route_again()
+    {
+        OwnUntil(100);
+        _state.SetProvider(_state.Provider with { Timings = _state.Provider.Timings with { CallsPerHour = 200 } }, _now);
+        Assert.True(_state.IsRouted);
+
+        _state.OnCallStarted(_state.Next, _now);
+        _now = TimeSpan.FromSeconds(101);
+        _state.SetProvider(_state.Provider with { Query = ["/bin/other"] }, _now);
+        _state.OnQueried(Here, startedAt: TimeSpan.FromSeconds(100), _now);
+        Assert.False(_state.IsRouted);
+        RunUntil(103);
+        Assert.True(_state.IsRouted);
+    }
+
+    [Fact]
+    public void Changed_provider_is_queried_before_a_claim()
+    {
+        OwnUntil(0.4);
+        _state.SetProvider(_state.Provider with { Url = "https://api.invalid" }, _now);
+        Assert.False(_state.Next.IsClaim);
+    }
+
+    [Fact]
+    public void Claim_that_takes_effect_after_a_move_is_late_until_the_route_leaves_again()
+    {
+        LoseVipDuringClaim();
+        RunUntil(5);
+        Assert.True(_state.HasLateClaim);
+        _route = Here;
+        RunUntil(10);
+        Assert.True(_state.HasLateClaim);
+        _route = Elsewhere;
+        RunUntil(12);
+        Assert.False(_state.HasLateClaim);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Late_claim_without_effect_expires_after_the_timeout(bool isApiDown)
+    {
+        LoseVipDuringClaim();
+        _fails = _ => isApiDown;
+        RunUntil(30);
+        Assert.True(_state.HasLateClaim);
+        RunUntil(35);
+        Assert.False(_state.HasLateClaim);
+    }
+
+    [Fact]
+    public void Confirmed_claim_is_not_late_after_a_move()
+    {
+        OwnUntil(2);
+        _state.SetOwner(false, _now);
+        Assert.False(_state.HasLateClaim);
+    }
+
+    private void LoseVipDuringClaim()
+    {
+        _afterClaim = Elsewhere;
+        OwnUntil(1);
+        _state.SetOwner(false, _now);
     }
 
     private void OwnUntil(double seconds)
