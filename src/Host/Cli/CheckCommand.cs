@@ -21,7 +21,7 @@ internal static class CheckCommand
         if (settings.AllowsUnauthenticatedPeers)
             errors.WriteLine($"note: {ConfigWarnings.UnauthenticatedClusterPort(settings)}");
         foreach (var note in ConfigWarnings.Find(settings, interfaces, DateTime.UtcNow)
-            .Concat(ExposedFiles.Warnings(settings, result.Written)))
+            .Concat(ExposedFiles.Warnings(settings, result.Written)).Concat(result.Warnings))
         {
             errors.WriteLine($"note: {note}");
         }

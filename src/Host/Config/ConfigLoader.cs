@@ -122,7 +122,7 @@ internal sealed class ConfigLoader
 
     private void AppendText(string file, string content, int start, int end)
     {
-        var (shown, line) = (DisplayPath(file), LineAt(content, start));
+        var (shown, line) = (DisplayPath(file, Environment.CurrentDirectory), LineAt(content, start));
         foreach (var part in content[start..end].Split('\n'))
         {
             _text.Append(part).Append('\n');
@@ -132,11 +132,11 @@ internal sealed class ConfigLoader
 
     private void Fail(string message, string source) => _errors.Add(new ConfigError("", null, message, source));
 
-    /// <summary>Returns the path relative to the working directory if that is shorter.</summary>
-    private static string DisplayPath(string file)
+    /// <summary>Returns the path relative to the working directory if that is shorter, except in /, where a service runs.</summary>
+    internal static string DisplayPath(string file, string workingDirectory)
     {
-        var relative = Path.GetRelativePath(Environment.CurrentDirectory, Path.GetFullPath(file));
-        return relative.Length < file.Length ? relative : file;
+        var relative = Path.GetRelativePath(workingDirectory, Path.GetFullPath(file, workingDirectory));
+        return relative.Length < file.Length && workingDirectory != "/" ? relative : file;
     }
 
     private static int LineAt(string content, int index) => 1 + content.AsSpan(0, index).Count('\n');

@@ -27,6 +27,9 @@ public sealed record ConfigResult(
 
     /// <inheritdoc cref="ConfigReadContext.Files"/>
     internal ImmutableArray<(string Key, string File)> Files { get; init; } = [];
+
+    /// <summary>Statements of the text that are valid but probably not intended.</summary>
+    internal ImmutableArray<string> Warnings { get; init; } = [];
 }
 
 /// <summary>Converts a configuration file to settings, or to a list of all its errors.</summary>
@@ -52,10 +55,13 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
     private ConfigResult Read(ConfigText text, int revision, string file = "")
     {
         var errors = new List<ConfigError>(text.Errors);
-        return errors.Count == 0 && ConfigTree.Parse(text, errors) is { } root
-            ? Read(new(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!), Overlay,
-                RepeatedKeys.Find(text).Concat(ReplacedAuthRules.Find(text, root)), revision)
-            : new ConfigResult(null, [.. errors], [], []);
+        if (errors.Count > 0 || ConfigTree.Parse(text, errors) is not { } root)
+            return new ConfigResult(null, [.. errors], [], []);
+
+        var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!);
+        var result = Read(own, Overlay, RepeatedKeys.Find(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
+        // With an overlay, the rules of this text are not in use.
+        return result.Overlay is null ? result with { Warnings = [.. ReplacedRules.FindWarnings(text, root)] } : result;
     }
 
     private ConfigResult Read(ConfigDocument own, ConfigOverlay? overlay, IEnumerable<ConfigError> repeated, int revision)

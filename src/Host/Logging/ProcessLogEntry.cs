@@ -67,6 +67,8 @@ internal readonly record struct ProcessLogEntry(
                 json.WriteNumberValue(Convert.ToInt64(value, CultureInfo.InvariantCulture));
             else if (value is double number && double.IsFinite(number))
                 json.WriteNumberValue(number);
+            else if (value is DateTime or DateTimeOffset)
+                json.WriteStringValue(string.Create(CultureInfo.InvariantCulture, $"{value:o}"));
             else
                 json.WriteStringValue(Convert.ToString(value, CultureInfo.InvariantCulture));
         }

@@ -25,7 +25,7 @@ internal static class BundleBuilder
         var isLocal = SharedConfig.LocalKeysOf(own.Root);
         RevisionException.ThrowIfAny(
         [
-            .. RepeatedKeys.Find(text), .. ReplacedAuthRules.Find(text, root!), .. read.Errors,
+            .. RepeatedKeys.Find(text), .. ReplacedRules.FindErrors(text, root!), .. read.Errors,
             .. Overridden(written.Where(value => isLocal(value.Path)), read),
         ]);
 

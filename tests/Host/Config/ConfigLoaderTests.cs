@@ -1,3 +1,4 @@
+using HaActors.Host.Config;
 using HaActors.Host.Config.Syntax;
 
 namespace HaActors.Host.Tests.Config;
@@ -166,4 +167,11 @@ public sealed class ConfigLoaderTests : IDisposable
         for (var i = 0; i < 5000; i++)
             HoconScanner.Scan(string.Concat(Enumerable.Range(0, random.Next(40)).Select(_ => Alphabet[random.Next(Alphabet.Length)])));
     }
+
+    [Theory]
+    [InlineData("/", "/etc/haactors/node.conf")]
+    [InlineData("/etc/haactors", "node.conf")]
+    [InlineData("/root", "/etc/haactors/node.conf")]
+    public void Path_is_shortened_except_in_the_root_directory(string workingDirectory, string shown) =>
+        Assert.Equal(shown, ConfigLoader.DisplayPath("/etc/haactors/node.conf", workingDirectory));
 }

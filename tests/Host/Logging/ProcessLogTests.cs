@@ -44,6 +44,16 @@ public sealed class ProcessLogTests
     }
 
     [Fact]
+    public void Json_value_of_a_time_is_ISO_8601()
+    {
+        var log = new ProcessLog(_output, journal: false, TimeProvider.System) { Format = ProcessLogFormat.Json };
+        var expiry = new DateTime(2031, 12, 27, 20, 48, 45, DateTimeKind.Utc);
+        log.CreateLogger("acme").LogWarning("Valid until {Expiry:u}", expiry);
+
+        Assert.Equal(expiry, JsonDocument.Parse(_output.ToString()).RootElement.GetProperty("values").GetProperty("expiry").GetDateTime());
+    }
+
+    [Fact]
     public void Json_entry_is_one_line_with_typed_values()
     {
         var log = new ProcessLog(_output, journal: false, TimeProvider.System) { Format = ProcessLogFormat.Json };

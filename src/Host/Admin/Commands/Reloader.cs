@@ -180,9 +180,10 @@ internal sealed partial class Reloader
         _loaded = read;
         Reloaded?.Invoke(_current);
         var changed = $"revision {revision} is active; changed: {string.Join(", ", changes.Paths.DefaultIfEmpty("files"))}";
+        var notes = string.Concat(read.Warnings.Select(warning => $"\nnote: {warning}"));
         return outcome.Failure is not { } failure
-            ? new CommandResult(true, changed)
-            : new CommandResult(false, $"{changed}; but {failure}");
+            ? new CommandResult(true, changed + notes)
+            : new CommandResult(false, $"{changed}; but {failure}{notes}");
     }
 
     private ImmutableHashSet<string>? ChangedBackends(ServiceSettings next, ConfigChanges changes) =>

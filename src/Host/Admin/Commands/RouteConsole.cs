@@ -12,7 +12,7 @@ internal sealed class RouteConsole(NodeConsole console)
     public const string DefaultClient = "192.0.2.1";
 
     /// <param name="frontend">Empty to select the frontend by the URL's port and, if it has one, its address.</param>
-    /// <param name="header">An additional header line, or empty.</param>
+    /// <param name="header">An additional header line, or empty. A Host header replaces the URL's host, as in curl.</param>
     public Task<CommandResult> TraceAsync(string url, string frontend, string method, string client, string header, string output) =>
         console.ExecuteAsync(output, async format =>
         {
@@ -45,7 +45,8 @@ internal sealed class RouteConsole(NodeConsole console)
             var destination = new IPEndPoint(address ?? bind.Address, uri.Port);
             var query = new RouteQuery(settings.Name, source, destination, isTls ? uri.IdnHost : "", FormatHead(method, uri, header));
             var route = await console.Ask<DiagnosisMessages.Route>(new DiagnosisMessages.TraceRoute(query));
-            return new CommandResult(true, Rows.Render(route.Steps, format));
+            // Rules may depend on the client's address, and the caller may not know that it has a default.
+            return new CommandResult(true, Rows.Render(route.Steps.Insert(0, new RouteStep("client", $"{source}")), format));
         });
 
     /// <summary>Lists the ports, host names, certificates and rules of each frontend.</summary>
@@ -83,7 +84,8 @@ internal sealed class RouteConsole(NodeConsole console)
     {
         var host = (uri.HostNameType == UriHostNameType.IPv6 ? uri.Host : uri.IdnHost) + (uri.IsDefaultPort ? "" : $":{uri.Port}");
         var target = uri.PathAndQuery.StartsWith('/') ? uri.PathAndQuery : $"/{uri.PathAndQuery}";
-        return $"{method} {target} HTTP/1.1\r\nHost: {host}\r\n{(header.Length == 0 ? "" : $"{header}\r\n")}\r\n";
+        var hostLine = header.StartsWith("Host:", StringComparison.OrdinalIgnoreCase) ? "" : $"Host: {host}\r\n";
+        return $"{method} {target} HTTP/1.1\r\n{hostLine}{(header.Length == 0 ? "" : $"{header}\r\n")}\r\n";
     }
 
     // As in the kernel, a bind to the exact address takes precedence over a wildcard.

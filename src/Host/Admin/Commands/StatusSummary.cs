@@ -39,8 +39,20 @@ internal static class StatusSummary
         .. Addresses(vips, problems)
             .Concat(problems.Select(Of).DistinctBy(finding => finding.Text))
             .Concat(nodes.Select(Of).OfType<Finding>())
-            .Concat(Backends(servers)).Concat(Servers(servers)).Concat(Frontends(traffic)).OrderByDescending(finding => finding.Level),
+            .Concat(Backends(servers)).Concat(Servers(servers)).Concat(Frontends(WithoutStaleStates(traffic, nodes)))
+            .OrderByDescending(finding => finding.Level),
     ];
+
+    /// <summary>
+    /// Clears the frontend states of nodes that have left the cluster. A node closes its frontends when it stops, and its last report
+    /// stays in the traffic table.
+    /// </summary>
+    public static IEnumerable<AdminMessages.TrafficRow> WithoutStaleStates(
+        IEnumerable<AdminMessages.TrafficRow> traffic, IEnumerable<AdminMessages.NodeRow> nodes)
+    {
+        var members = nodes.Where(node => node.Status != "down").Select(node => node.Name).ToHashSet();
+        return traffic.Select(row => row.State.Length == 0 || members.Contains(row.Node) ? row : row with { State = "" });
+    }
 
     /// <summary>Lists the discovery sources with their age. Their failures are reported as problems.</summary>
     public static IEnumerable<Finding> Sources(IEnumerable<ServerMessages.SourceRow> sources) =>
@@ -109,7 +121,7 @@ internal static class StatusSummary
     }
 
     /// <summary>Finds frontends that an operator has closed.</summary>
-    private static IEnumerable<Finding> Frontends(IReadOnlyCollection<AdminMessages.TrafficRow> traffic)
+    private static IEnumerable<Finding> Frontends(IEnumerable<AdminMessages.TrafficRow> traffic)
     {
         var closed = traffic.Where(row => row is { Type: "frontend", State: "closed" }).Select(row => row.Name).Distinct().ToArray();
         if (closed.Length > 0)

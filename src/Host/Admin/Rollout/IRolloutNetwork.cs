@@ -21,6 +21,9 @@ internal interface IRolloutNode
     /// <summary>The names of all nodes that belong to the cluster, including those that are down.</summary>
     Task<IReadOnlyList<string>> KnownNodesAsync();
 
+    /// <summary>The addresses of the seeds that are neither members nor listed as down.</summary>
+    Task<IReadOnlyList<string>> StoppedSeedsAsync(ServiceSettings settings);
+
     /// <summary>The state of each address, frontend and backend, by a name such as "backend app".</summary>
     Task<IReadOnlyDictionary<string, ServiceState>> ServicesAsync(ServiceSettings settings);
 

@@ -1,6 +1,7 @@
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Config;
 using HaActors.Host.Config.Nodes;
+using HaActors.Host.Config.Routing;
 using HaActors.Host.Config.Syntax;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
@@ -60,7 +61,10 @@ internal sealed class RolloutCoordinator(
     public async Task<CommandResult> ApplyAsync(Func<ConfigText> load, RolloutOptions options)
     {
         var history = await LatestHistoryAsync();
-        var bundle = BundleBuilder.Build(load(), reloader.Loaded.Own!, reloader.CreateReader());
+        var text = load();
+        var bundle = BundleBuilder.Build(text, reloader.Loaded.Own!, reloader.CreateReader());
+        foreach (var warning in ConfigTree.Parse(text, []) is { } root ? ReplacedRules.FindWarnings(text, root) : [])
+            options.Progress($"note: {warning}");
         if (bundle.FileSets.Count > 0)
             options.Progress(Listing("Files", bundle.FileSets.Values.SelectMany(set => set, (_, file) => file.Path).Distinct()));
 
@@ -98,6 +102,8 @@ internal sealed class RolloutCoordinator(
         if (nodes.Count == 0)
             throw new RevisionException($"-node {target}: matches no reachable member of the cluster; see node show");
         var absent = target == "all" ? await AbsentAsync(nodes) : [];
+        if (target == "all")
+            await ReportStoppedSeedsAsync("Stopped, will read their files when they start", options);
         var run = new RolloutRun(network, nodes, options.Progress, time);
         try
         {
@@ -199,11 +205,19 @@ internal sealed class RolloutCoordinator(
 
         if (absent.Count > 0)
             options.Progress(Listing("Not reachable, will catch up later", absent));
+        await ReportStoppedSeedsAsync("Stopped, will catch up when they start", options);
         return (self, nodes);
     }
 
     private async Task<List<string>> AbsentAsync(IEnumerable<RolloutPeer> present) =>
         [.. (await node.KnownNodesAsync()).Except(present.Select(member => member.Name))];
+
+    /// <summary>A node that was stopped cleanly has left the cluster, so it does not count as absent.</summary>
+    private async Task ReportStoppedSeedsAsync(string title, RolloutOptions options)
+    {
+        if (await node.StoppedSeedsAsync(reloader.Current.Services) is { Count: > 0 } stopped)
+            options.Progress(Listing(title, stopped));
+    }
 
     /// <summary>A server keeps its state across a reload, so a broken check shows only after its next probe.</summary>
     private TimeSpan WatchTime(RolloutSettings settings, ConfigResult next)

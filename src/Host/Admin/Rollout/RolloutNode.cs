@@ -9,8 +9,10 @@ internal sealed class RolloutNode(GuardianLink guardian) : IRolloutNode
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    public async Task<IReadOnlyList<string>> KnownNodesAsync() =>
-        [.. (await guardian.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance, Timeout)).Rows.Select(row => row.Name)];
+    public async Task<IReadOnlyList<string>> KnownNodesAsync() => [.. (await NodesAsync()).Rows.Select(row => row.Name)];
+
+    public async Task<IReadOnlyList<string>> StoppedSeedsAsync(ServiceSettings settings) =>
+        [.. settings.Seeds.Except((await NodesAsync()).Rows.Select(row => row.Address))];
 
     public async Task<IReadOnlyDictionary<string, ServiceState>> ServicesAsync(ServiceSettings settings) => StatesOf(
         settings,
@@ -44,6 +46,9 @@ internal sealed class RolloutNode(GuardianLink guardian) : IRolloutNode
             states[$"frontend {frontend.Name}"] = states.GetValueOrDefault($"backend {frontend.Backend}", ServiceState.Served);
         return states;
     }
+
+    private Task<AdminMessages.NodeTable> NodesAsync() =>
+        guardian.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance, Timeout);
 
     private static ServiceState StateOf(AdminMessages.ServerRow server) => server switch
     {

@@ -105,7 +105,7 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
     private static ConfigWriter ClusterText(string own, IReadOnlyList<string> nodes, ServiceSwitches switches)
     {
         var text = new ConfigWriter()
-            .Line("# The same on every node. Change it on one, copy it to the others, then `pbm config reload` on each.")
+            .Line("# The same on every node. Change it on one, copy it to the others, then run `pbm config reload -node all`.")
             .Line("ha {")
             .Line("  # The nodes, in the same order on every node.")
             .Line(

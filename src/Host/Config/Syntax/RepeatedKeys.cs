@@ -22,7 +22,9 @@ internal static class RepeatedKeys
             if (first[fileAndPath] == line || before != source)
             {
                 yield return new ConfigError(fileAndPath.Item2, null,
-                    $"is given twice, first at {before}; blocks with the same name are merged", source);
+                    $"is given twice, first at {before}; blocks with the same name are merged, "
+                    + "so keep one value, or append to a list with +=",
+                    source);
             }
         }
     }

@@ -42,6 +42,17 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
+    public async Task Reload_notes_dropped_rules()
+    {
+        Write("ha.frontends.www.connection-rules = [reject]\nha.frontends.www.connection-rules = [accept]");
+
+        var result = await _reloader.ReloadAsync();
+
+        Assert.True(result.Ok);
+        Assert.Contains("\nnote: ha.frontends.www.connection-rules: a later assignment drops 1 of the rules at ", result.Text);
+    }
+
+    [Fact]
     public async Task Changed_file_is_applied_as_the_next_revision()
     {
         Write("ha.backends.app.servers.s1.weight = 60");

@@ -62,6 +62,16 @@ public sealed class StatusSummaryTests
     }
 
     [Fact]
+    public void Frontend_of_a_node_that_has_left_is_not_reported_as_closed()
+    {
+        var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h2", "closed", 0, 0, 0, 0, 0, 0, 0);
+
+        Assert.Empty(StatusSummary.Of([], [Node], [Server], [closed], []));
+        Assert.Equal(
+            "h2 missing", Assert.Single(StatusSummary.Of([], [Node with { Name = "h2", Status = "down" }], [Server], [closed], [])).Text);
+    }
+
+    [Fact]
     public void Backend_without_a_server_comes_first()
     {
         var findings = StatusSummary.Of(

@@ -38,6 +38,8 @@ internal sealed class RolloutCluster : IDisposable
     /// <summary>The state of the backend under a configuration.</summary>
     public Func<Node, ServiceState> StateOf { get; set; } = _ => ServiceState.Served;
 
+    public IReadOnlyList<string> StoppedSeeds { get; set; } = [];
+
     public IEnumerable<int> Weights => Nodes.Select(node => node.Weight);
 
     /// <summary>The weight identifies the configuration.</summary>
@@ -127,6 +129,8 @@ internal sealed class RolloutCluster : IDisposable
         }
 
         public Task<IReadOnlyList<string>> KnownNodesAsync() => Task.FromResult<IReadOnlyList<string>>(["h1", "h2", "h3"]);
+
+        public Task<IReadOnlyList<string>> StoppedSeedsAsync(ServiceSettings settings) => Task.FromResult(_cluster.StoppedSeeds);
 
         public Task<IReadOnlyDictionary<string, ServiceState>> ServicesAsync(ServiceSettings settings) =>
             Task.FromResult<IReadOnlyDictionary<string, ServiceState>>(

@@ -214,4 +214,24 @@ public sealed class RolloutTests : IDisposable
         Assert.True((await H1.Coordinator.ReloadAsync("all", _cluster.Options)).Changed);
         Assert.Equal([2, 2, 2], _cluster.Weights);
     }
+
+    [Fact]
+    public async Task Reload_and_apply_name_a_stopped_seed_and_succeed()
+    {
+        _cluster.StoppedSeeds = ["10.77.0.14:4053"];
+
+        Assert.True((await H1.Coordinator.ReloadAsync("all", _cluster.Options)).Ok);
+        Assert.True((await _cluster.ApplyAsync(2)).Ok);
+
+        Assert.Contains("Stopped, will read their files when they start:\n  10.77.0.14:4053", _cluster.Progress);
+        Assert.Contains("Stopped, will catch up when they start:\n  10.77.0.14:4053", _cluster.Progress);
+    }
+
+    [Fact]
+    public async Task Apply_notes_dropped_rules()
+    {
+        Assert.True((await _cluster.ApplyAsync(2, "ha.frontends.www.rules = [deny]\nha.frontends.www.rules = [allow]")).Ok);
+
+        Assert.Contains("note: ha.frontends.www.rules: a later assignment drops 1 of the rules", string.Join('\n', _cluster.Progress));
+    }
 }

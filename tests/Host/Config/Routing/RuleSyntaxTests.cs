@@ -79,6 +79,23 @@ public sealed class RuleSyntaxTests
     [InlineData("ha.frontends.www.rules = [\n# \"basic-auth staff\"\ndeny]\nha.frontends.www.rules = [allow]")]
     public void Rules_may_be_set_again_if_no_authentication_is_lost(string text) => TestConfig.ReadValid(Site + text);
 
+    [Theory]
+    [InlineData("rules", "[deny]", "= [allow]", true)]
+    [InlineData("rules", "[deny]", "= null", true)]
+    [InlineData("connection-rules", "[reject]", "= []", true)]
+    [InlineData("response-rules", "[\"del-header Server\"]", "= []", true)]
+    [InlineData("rules", "[deny]", "+= allow", false)]
+    [InlineData("rules", "[deny]", "= [allow, deny]", false)]
+    [InlineData("rules", "[deny]", "= [allow] ${ha.frontends.www.rules}", false)]
+    public void Dropping_another_rule_is_a_warning(string key, string first, string second, bool warns)
+    {
+        var result = TestConfig.Text(Site + $"ha.frontends.www.{key} = {first}\nha.frontends.www.{key} {second}");
+
+        Assert.Empty(result.Errors);
+        Assert.Equal(warns ? 1 : 0, result.Warnings.Length);
+        Assert.All(result.Warnings, warning => Assert.StartsWith($"ha.frontends.www.{key}: a later assignment drops 1 of", warning));
+    }
+
     [Fact]
     public void Tcp_frontend_cannot_use_a_backend_with_authentication() => Assert.Contains(
         "would bypass the authentication",

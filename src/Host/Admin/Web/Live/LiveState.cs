@@ -48,7 +48,8 @@ internal sealed record LiveState(
                     "servers", servers.Select(row => row with { PerNode = "" }), row => $"{row.Backend}/{row.Server}"),
                 new LiveTable<AdminMessages.HealthRow>(
                     "health", health.Select(row => row with { DurationMs = 0 }), row => $"{row.Backend}/{row.Server}@{row.Node}"),
-                new LiveTable<LiveTraffic>("traffic", LiveTraffic.Of(traffic, lines), row => row.Key),
+                new LiveTable<LiveTraffic>(
+                    "traffic", LiveTraffic.Of(StatusSummary.WithoutStaleStates(traffic, nodes), lines), row => row.Key),
                 new LiveTable<ServerMessages.SourceRow>(
                     "sources",
                     (await console.SourcesAsync()).Select(row => row with { Age = null }),

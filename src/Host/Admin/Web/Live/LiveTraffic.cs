@@ -44,7 +44,8 @@ internal sealed record LiveTraffic(
     {
         // Latency is weighted by each node's rate. Nodes without traffic have none and are skipped.
         var timed = nodes.Where(node => node.LatencyMs > 0).ToList();
-        var failed = nodes.Sum(node => node.Answers5xx + node.BadRequests + node.ConnectErrors + node.BadAnswers);
+        // In mode http, a request that reaches no server is counted both as a connect error and as a 5xx response.
+        var failed = nodes.Sum(node => Math.Max(node.Answers5xx, node.ConnectErrors) + node.BadRequests + node.BadAnswers);
         var line = lines.GetValueOrDefault($"{type} {name}", TrafficSeries.Empty);
         return new LiveTraffic(
             type,

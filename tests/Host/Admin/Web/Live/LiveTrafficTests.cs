@@ -32,6 +32,17 @@ public sealed class LiveTrafficTests
         Assert.Equal(expected, rows);
     }
 
+    [Theory]
+    [InlineData(6, 6)]
+    [InlineData(0, 6)]
+    [InlineData(8, 8)]
+    public void Connect_error_is_counted_once_with_or_without_a_5xx_response(int responses, int failed)
+    {
+        var rows = LiveTraffic.Of([Backend with { Answers5xx = responses, ConnectErrors = 6 }], new Dictionary<string, TrafficSeries>());
+
+        Assert.Equal(failed, Assert.Single(rows).Failed);
+    }
+
     [Fact]
     public void History_records_the_traffic_between_two_samples()
     {

@@ -6,12 +6,24 @@ using HaActors.Host.Config.Syntax;
 namespace HaActors.Host.Config.Routing;
 
 /// <summary>
-/// Finds authentication rules that are written but not in effect. A later <c>rules</c> replaces an earlier list or the default list,
-/// which would silently remove the protection.
+/// Finds rules that are written but not in effect, because a later <c>rules</c> replaces an earlier list or the default list. Losing an
+/// authentication rule is an error. Losing another rule is a warning, because the override may be intended.
 /// </summary>
-internal static partial class ReplacedAuthRules
+internal static partial class ReplacedRules
 {
-    public static IEnumerable<ConfigError> Find(ConfigText text, ConfigObject root)
+    /// <summary>Returns one message for each assignment whose rules a later assignment of the same key drops.</summary>
+    public static IEnumerable<string> FindWarnings(ConfigText text, ConfigObject root) =>
+        from statement in text.Statements()
+        where statement.Key.Path is ["ha", .., "rules" or "connection-rules" or "response-rules"]
+        group statement by string.Join('.', statement.Key.Path) into assignments
+        from earlier in assignments.SkipLast(1)
+        let dropped = RulesIn(text.Text[earlier.Key.End..earlier.Key.ValueEnd], root).Except(TextsOf(At(root, earlier.Key.Path))).Count()
+        where dropped > 0
+        select $"{assignments.Key}: a later assignment drops {dropped} of the rules at {text.Lines[earlier.Line]}; "
+            + "to keep them, append with +=";
+
+    /// <summary>Returns one error for each block that loses an authentication rule.</summary>
+    public static IEnumerable<ConfigError> FindErrors(ConfigText text, ConfigObject root)
     {
         if (!Keyword().IsMatch(text.Text))
             yield break;
@@ -30,7 +42,7 @@ internal static partial class ReplacedAuthRules
                     $"{block.Path}.rules",
                     null,
                     $"replaces the rules at {text.Lines[line]} and would drop their authentication; "
-                    + "repeat that rule here, or remove it there",
+                    + "append with +=, repeat that rule here, or remove it there",
                     (rules ?? block).Source);
             }
         }
