@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Tests.Wire;
 using HaActors.Net.Wire;
@@ -7,6 +8,12 @@ namespace HaActors.Net.Tests.Redundancy;
 public sealed class CarpElectionTests
 {
     private const long AdvBase = 1_000_000;
+
+    [Theory]
+    [InlineData("fe80::1", "fe80::2", true)]
+    [InlineData("fe80::2", "fe80::1", false)]
+    public void Lower_ipv6_address_wins_a_tie(string other, string own, bool yields) =>
+        Assert.Equal(yields, Election.Carp.YieldsTie(WireAddress.From(IPAddress.Parse(other)), WireAddress.From(IPAddress.Parse(own))));
 
     [Fact]
     public void Every_priority_has_a_distinct_advskew_and_the_highest_has_zero()

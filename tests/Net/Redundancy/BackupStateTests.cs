@@ -1,0 +1,79 @@
+using HaActors.Net.Redundancy;
+using static HaActors.Net.Redundancy.RedundancyEventKind;
+using static HaActors.Net.Tests.Redundancy.MachineDriver;
+
+namespace HaActors.Net.Tests.Redundancy;
+
+/// <summary>Events that reach a Backup while a takeover is pending or before it knows a Master.</summary>
+public sealed class BackupStateTests
+{
+    private static readonly RedundancyParameters Delayed = Default with { PreemptDelay = 5_000_000 };
+
+    [Fact]
+    public void Dead_master_does_not_restart_the_timer_of_a_released_address()
+    {
+        var backup = In(VipState.Backup);
+        backup.ReceiveAdvert(0);
+
+        Assert.Equal("", backup.Apply(MasterDead));
+    }
+
+    [Fact]
+    public void Dead_master_is_ignored_until_a_master_is_known() => Assert.Equal("", Started().Apply(MasterDead));
+
+    [Fact]
+    public void Late_timer_after_the_master_died_is_extended_once()
+    {
+        var backup = In(VipState.Backup);
+        backup.Apply(MasterDead);
+
+        Assert.Equal("MasterDown=4000", backup.Fire(RedundancyTimer.MasterDown, lateness: 3_000));
+        backup.Fire(RedundancyTimer.MasterDown, lateness: 3_000);
+        Assert.Equal(VipState.Master, backup.State.State);
+    }
+
+    [Fact]
+    public void End_of_the_preempt_delay_does_not_replace_a_pending_takeover()
+    {
+        var backup = Started(Delayed);
+        backup.ReceiveAdvert(50);
+        backup.ReceiveAdvert(0);
+
+        Assert.Equal("", backup.Fire(RedundancyTimer.PreemptDelay));
+        Assert.Equal((FastTakeoverReason.Released, false), (backup.State.FastTakeoverReason, backup.State.IsPreemptDelayRunning));
+    }
+
+    [Fact]
+    public void Promotion_does_not_replace_the_takeover_of_a_released_address()
+    {
+        var backup = In(VipState.Backup);
+        backup.ReceiveAdvert(0);
+
+        Assert.Equal("", backup.Apply(RedundancyEvent.NewPriority(254, isPlanned: true)));
+    }
+
+    [Fact]
+    public void Second_sender_of_equal_priority_does_not_replace_the_known_master()
+    {
+        var backup = Started(Delayed);
+        backup.ReceiveAdvert(50, Higher);
+
+        Assert.Equal("", backup.ReceiveAdvert(50, Lower));
+    }
+
+    [Fact]
+    public void New_interval_applies_to_the_timeout_only_until_a_master_is_known()
+    {
+        var (alone, following) = (Started(), In(VipState.Backup));
+        alone.Parameters = following.Parameters = Default with { Interval = 1_000_000 };
+
+        Assert.Equal(("MasterDown=3609375", "MasterDown=180468"), (alone.Apply(ParametersChanged), following.Apply(ParametersChanged)));
+    }
+
+    private static MachineDriver Started(RedundancyParameters? parameters = null)
+    {
+        var backup = In(VipState.Initialize, parameters);
+        backup.Apply(Startup);
+        return backup;
+    }
+}
