@@ -7,30 +7,30 @@ namespace HaActors.Actors.Placement.Solver;
 internal static class MoveLimit
 {
     /// <returns>The number of deferrable moves that are made, and the number that are deferred.</returns>
-    public static (int Moves, int Deferred) Apply(PlannerState board, int maxMoves)
+    public static (int Moves, int Deferred) Apply(PlannerState state, int maxMoves)
     {
-        var waiting = board.Vips.Where(board.IsDeferrableMove).Select(spot => (Spot: spot, To: spot.Owner)).ToList();
+        var waiting = state.Vips.Where(state.IsDeferrableMove).Select(placement => (Placement: placement, To: placement.Owner)).ToList();
         if (waiting.Count <= maxMoves)
             return (waiting.Count, 0);
 
-        waiting.ForEach(move => board.SetOwner(move.Spot, move.Spot.Holder));
+        waiting.ForEach(move => state.SetOwner(move.Placement, move.Placement.Holder));
         for (var made = 0; made < maxMoves; made++)
         {
-            var best = waiting.MaxBy(move => Gain(board, move.Spot, move.To));
-            board.SetOwner(best.Spot, best.To);
+            var best = waiting.MaxBy(move => RankOf(state, move.Placement, move.To));
+            state.SetOwner(best.Placement, best.To);
             waiting.Remove(best);
         }
 
         return (maxMoves, waiting.Count);
     }
 
-    // Uses the balance measure, load squared by weight. An owner that is drained or has weight 0 must be emptied in any case.
-    private static double Gain(PlannerState board, VipPlacement spot, int to)
+    // An owner that is drained or has weight 0 must be emptied in any case, so its moves go first, starting with the least loaded target.
+    // The gain uses the balance measure, load squared by weight.
+    private static (bool MustLeave, double BalanceGain) RankOf(PlannerState state, VipPlacement placement, int to)
     {
-        var weight = spot.Vip.Weight;
-        var leaves = spot.Fitness[spot.Holder] == Fitness.Good
-            ? ((2.0 * board.Loads[spot.Holder]) - weight) / board.Weights[spot.Holder]
-            : double.MaxValue / 2;
-        return leaves - (((2.0 * board.Loads[to]) + weight) / board.Weights[to]);
+        var (weight, from) = (placement.Vip.Weight, placement.Holder);
+        var mustLeave = placement.Fitness[from] != Fitness.Good;
+        var relief = mustLeave ? 0 : ((2.0 * state.Loads[from]) - weight) / state.Weights[from];
+        return (mustLeave, relief - (((2.0 * state.Loads[to]) + weight) / state.Weights[to]));
     }
 }

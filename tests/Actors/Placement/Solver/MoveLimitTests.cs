@@ -38,6 +38,33 @@ public sealed class MoveLimitTests
     }
 
     [Fact]
+    public void First_move_from_a_drained_node_goes_to_the_least_loaded_target()
+    {
+        var world = PlannerInputs.Of(3, 3).With("h1", node => node with { Drained = true });
+        world = world with
+        {
+            Vips = [world.Vips[0] with { Eligible = ["h1", "h2"] }, world.Vips[1], world.Vips[2] with { Eligible = ["h2"] }],
+            Owners = world.Owners.Add("v1", "h1").Add("v2", "h1").Add("v3", "h2"),
+            MaxMoves = 1,
+        };
+
+        var plan = PlacementPlanner.Make(world);
+
+        Assert.Equal(("h1", "h3"), (plan.Owner("v1"), plan.Owner("v2")));
+    }
+
+    [Fact]
+    public void Move_from_a_drained_node_precedes_moves_for_balance()
+    {
+        var world = PlannerInputs.Of(3, 6).With("h3", node => node with { Drained = true });
+        world = world with { Owners = world.Vips.ToImmutableDictionary(vip => vip.Name, vip => vip.Name == "v6" ? "h3" : "h1") };
+
+        var plan = PlacementPlanner.Make(world with { MaxMoves = 1 });
+
+        Assert.Equal(("h2", 1), (plan.Owner("v6"), world.MovesTo(plan)));
+    }
+
+    [Fact]
     public void Vips_of_an_unhealthy_or_stopping_node_bypass_the_move_limit()
     {
         var world = PlannerInputs.Of(3, 9);

@@ -38,6 +38,16 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
+    public void Offer_joins_the_preparation_that_the_plan_started()
+    {
+        Step(new TakeRequested("h1", false));
+        Assert.Empty(Step(new TakeRequested("h1", true)));
+        Step(new OwnerReplied(1, ToH1));
+        Assert.Contains(new Proceed("h1"), Step(new Routed(1, true)));
+        Assert.Equal([new Proceed("h1")], Step(new TakeRequested("h1", true)));
+    }
+
+    [Fact]
     public void Unknown_connections_are_redirected_to_an_owner_outside_the_cluster()
     {
         Assert.Equal([new Redirect(0, ToH1, IsOwner: false)], Step(new OwnerReplied(0, ToH1)));
