@@ -63,9 +63,9 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
         reporter.Step("the tracked service fails");
         var owner = AwaitSessions();
         SetService([owner], "down");
-        reporter.Require(Patience, "the router uses a healthy node", () => site.NextHop is { } hop && hop != owner);
+        reporter.Require(MaxWait, "the router uses a healthy node", () => site.NextHop is { } hop && hop != owner);
         SetService(site.Nodes, "down");
-        reporter.Require(Patience, "without a healthy node the route is withdrawn", () => site.NextHop is null);
+        reporter.Require(MaxWait, "without a healthy node the route is withdrawn", () => site.NextHop is null);
         SetService(site.Nodes, "up");
     }
 
@@ -76,7 +76,7 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
         var pings = PingProbe.Start(LabSite.Client, [Vip], realTime: !isShort);
         Thread.Sleep(MaxOutage);
         LabNetwork.SetCable(owner.Name, plugged: false);
-        reporter.Await(Patience, "another node serves", () => site.NextHop is { } hop && hop != owner && LabSite.Fetch(Vip) is not null);
+        reporter.Await(MaxWait, "another node serves", () => site.NextHop is { } hop && hop != owner && LabSite.Fetch(Vip) is not null);
         Thread.Sleep(MaxOutage);
         var gap = pings.Stop()[0];
         reporter.RecordMeasurement($"no reply for {gap.Longest.TotalMilliseconds:0} ms");
@@ -87,7 +87,7 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
 
     private LabNode AwaitSessions()
     {
-        reporter.Require(Patience, "all BGP and BFD sessions are up", () => All("protocols", "Established") && All("bfd sessions", " Up "));
+        reporter.Require(MaxWait, "all BGP and BFD sessions are up", () => All("protocols", "Established") && All("bfd sessions", " Up "));
         return site.AwaitService(reporter);
 
         bool All(string table, string state) =>

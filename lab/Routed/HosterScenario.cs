@@ -54,13 +54,13 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
                 owner = site.AwaitService(reporter);
             }
         });
-        reporter.Await(Patience, "no address is left on lo", () => !site.Nodes.Any(IsOnLoopback));
+        reporter.Await(MaxWait, "no address is left on lo", () => !site.Nodes.Any(IsOnLoopback));
         owner.Pbm("vip", "release", "-vip", "web");
     }
 
     private void Partition(TimeSpan length)
     {
-        reporter.Step($"partition of {length.TotalSeconds} s after the rival's claim");
+        reporter.Step($"partition of {length.TotalSeconds} s after a competing claim");
         CutOffOwner();
         Thread.Sleep(length);
         Heal();
@@ -69,7 +69,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
 
     private void LateClaim()
     {
-        reporter.Step("a rival's claim finishes after the partition");
+        reporter.Step("a competing claim finishes after the partition");
         var (delay, finish, owner) = (api.Delay, new TaskCompletionSource(), site.AwaitService(reporter));
         site.Move(reporter, owner);
         api.Delay = node => node == owner ? delay(node) : finish.Task;
@@ -78,7 +78,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         site.AwaitService(reporter);
         api.Delay = delay;
         finish.SetResult();
-        reporter.Require(Patience, "the late claim takes the route", () => site.NextHop != owner);
+        reporter.Require(MaxWait, "the late claim takes the route", () => site.NextHop != owner);
         AwaitAgreement();
         owner.Pbm("vip", "release", "-vip", "web");
     }
@@ -131,10 +131,10 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         Reload("ha.vips.web.garp-repeat = 4");
         // Without a provider, a previous owner that has no connections would release the address within this time.
         Thread.Sleep(TimeSpan.FromSeconds(2));
-        reporter.Await(Patience, "the previous owner still serves", () => site.NextHop == from && LabSite.Fetch(Vip) is not null);
+        reporter.Await(MaxWait, "the previous owner still serves", () => site.NextHop == from && LabSite.Fetch(Vip) is not null);
         api.Fault = ApiFault.None;
         AwaitAgreement();
-        reporter.Await(Patience, "no address is left on lo", () => !site.Nodes.Any(IsOnLoopback));
+        reporter.Await(MaxWait, "no address is left on lo", () => !site.Nodes.Any(IsOnLoopback));
     }
 
     private void GracefulStop()
@@ -156,7 +156,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
     {
         var (owner, claims) = (site.AwaitService(reporter), api.Claims);
         site.Partition(owner);
-        reporter.Require(Patience, "a rival claims the address", () => api.Claims > claims);
+        reporter.Require(MaxWait, "another node claims the address", () => api.Claims > claims);
     }
 
     /// <param name="killed">A node that may still have the address but does not count as its owner.</param>
@@ -169,7 +169,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
             reporter.CheckDuration(took, 2 * RoundTrip, "they agree");
     }
 
-    private void AwaitUnserved(LabNode node, string cause) => reporter.Require(Patience, $"status and metrics show: {cause}", () =>
+    private void AwaitUnserved(LabNode node, string cause) => reporter.Require(MaxWait, $"status and metrics show: {cause}", () =>
         node.Show("status").Select(row => row["text"]).ToList() is var status
         && status.Exists(text => text.StartsWith("0 of 1 ", StringComparison.Ordinal)) && status.Exists(text => text.Contains(cause))
         && PageReader.Read(node.Name, LabNode.PagesPort, "/metrics")?.Contains("haactors_vip_routed{vip=\"web\"} 0") == true);

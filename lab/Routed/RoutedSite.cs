@@ -15,7 +15,7 @@ internal sealed class RoutedSite : IDisposable
     public const string Vip = "203.0.113.7";
 
     /// <summary>For events that must happen. Time limits are separate checks.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
     private readonly PageServer _server;
 
@@ -101,7 +101,7 @@ internal sealed class RoutedSite : IDisposable
     public LabNode AwaitService(ScenarioReporter reporter)
     {
         LabNode? owner = null;
-        reporter.Require(Patience, "the cluster is complete and the owner serves the client", () =>
+        reporter.Require(MaxWait, "the cluster is complete and the owner serves the client", () =>
             LabSite.IsOneCluster(Nodes) && (owner = Owner) is not null && NextHop == owner
             && Nodes.All(node => node.Show("vip") is [var vip] && vip["route"] != "unconfirmed"
                 && vip["ranking"].Split(' ') is var ranking && ranking.Length == Nodes.Count && ranking[0] == owner.Name)
@@ -112,8 +112,8 @@ internal sealed class RoutedSite : IDisposable
     /// <summary>Pins the VIP to a node and waits until that node holds it. The route may not have followed yet.</summary>
     public void Move(ScenarioReporter reporter, LabNode to)
     {
-        reporter.Require(Patience, $"vip move to {to.Name}", () => to.Pbm("vip", "move", "-vip", "web", "-node", to.Name).Status == 0);
-        reporter.Require(Patience, $"{to.Name} is the owner", () => Owner == to);
+        reporter.Require(MaxWait, $"vip move to {to.Name}", () => to.Pbm("vip", "move", "-vip", "web", "-node", to.Name).Status == 0);
+        reporter.Require(MaxWait, $"{to.Name} is the owner", () => Owner == to);
     }
 
     /// <summary>Checks that no request on long or short connections fails during an action.</summary>
@@ -123,10 +123,10 @@ internal sealed class RoutedSite : IDisposable
         var load = LabSite.StartLoad([Vip], connections: 2, lifetime);
         try
         {
-            reporter.Require(Patience, "clients are connected", () => load.Opened >= 2 && load.Responses >= 2);
+            reporter.Require(MaxWait, "clients are connected", () => load.Opened >= 2 && load.Responses >= 2);
             action();
             var before = load.Responses;
-            reporter.Require(Patience, "the clients continue", () => load.Responses > before + 20);
+            reporter.Require(MaxWait, "the clients continue", () => load.Responses > before + 20);
         }
         finally
         {

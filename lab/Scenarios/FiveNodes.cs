@@ -20,7 +20,7 @@ internal static class FiveNodes
         ThreeNodes.Start(reporter, site);
         reporter.Await(
             WaitTimeout, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
-        MoveInChain(reporter, site);
+        MoveVipThroughNodes(reporter, site);
         var gone = Crash(reporter, site, site.Nodes.Skip(2).ToList());
         Rejoin(reporter, site, gone);
         RestartAll(reporter, site);
@@ -32,7 +32,7 @@ internal static class FiveNodes
     }
 
     /// <summary>Moves one address through several nodes while its connections stay on their original node.</summary>
-    private static void MoveInChain(ScenarioReporter reporter, LabSite site)
+    private static void MoveVipThroughNodes(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step("An address is moved from node to node, and back, with its connections");
         var start = site.Nodes.First(node => node.Name == site.Holders()[site.Addresses[0]]);

@@ -43,7 +43,7 @@ internal static class TwoNodes
                 // Immediately, before the dead node has been downed.
                 RunCommand(reporter, survivor, "node", "drain", "-node", survivor.Name);
                 RunCommand(reporter, survivor, "node", "undrain", "-node", survivor.Name);
-                reporter.Await(WaitTimeout, $"{survivor.Name} is a cluster by itself", () => LabSite.IsOneCluster([survivor]));
+                reporter.Await(WaitTimeout, $"{survivor.Name} forms a one-node cluster", () => LabSite.IsOneCluster([survivor]));
                 reporter.Check(
                     survivor.Show("vip").Count(row => row["owner"] == survivor.Name) == site.Addresses.Count,
                     "vip show names it as the owner of every address");
@@ -67,7 +67,7 @@ internal static class TwoNodes
         AssertConnectionsSurvive(reporter, "through every address", site.Addresses, () =>
         {
             LabSite.BlockClusterPort([site.Nodes[0]], [site.Nodes[1]]);
-            reporter.Require(WaitTimeout, "each node is a cluster by itself", () => site.Nodes.All(node => LabSite.IsOneCluster([node])));
+            reporter.Require(WaitTimeout, "each node forms a one-node cluster", () => site.Nodes.All(node => LabSite.IsOneCluster([node])));
             LabSite.UnblockClusterPort([site.Nodes[0]]);
             reporter.Require(WaitTimeout, "one cluster again", () => LabSite.IsOneCluster(site.Nodes));
         });

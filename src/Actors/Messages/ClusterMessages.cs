@@ -141,7 +141,8 @@ public static class ClusterMessages
         string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerHealth> Servers) : IClusterMessage
     {
         /// <summary>
-        /// The page, for a backend with many servers. Nodes of an earlier version send only one page and use only the first.
+        /// Identifies this page if the report is split because the backend has many servers. Nodes of an earlier version send only one page
+        /// and use only the first.
         /// </summary>
         public Piece Piece { get; init; }
     }

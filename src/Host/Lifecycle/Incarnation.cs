@@ -101,7 +101,7 @@ internal sealed class Incarnation
         }
     }
 
-    /// <summary>Puts new settings in force.</summary>
+    /// <summary>Applies new settings.</summary>
     /// <exception cref="RejoiningException">The actor system ended before the guardian had accepted them.</exception>
     public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(ServiceSettings next)
     {

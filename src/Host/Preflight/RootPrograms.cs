@@ -18,7 +18,7 @@ internal static class RootPrograms
         {
             yield return $"{open.Key} and all other programs without {ScriptUserReader.Key} run as root, because the account "
                 + $"{ScriptUser.Default} is missing or the node cannot switch to it; create it, or set ha.node.{ScriptUserReader.Key} = "
-                + "root to confirm";
+                + "root if that is intended";
         }
 
         foreach (var program in programs.Where(program => ScriptUser.IsRoot(program.User)).DistinctBy(program => program.Program))

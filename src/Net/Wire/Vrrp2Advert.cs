@@ -20,7 +20,7 @@ public readonly ref struct Vrrp2Advert
     /// <summary>Virtual router id, 1-255.</summary>
     public byte Vrid { get; private init; }
 
-    /// <summary>0: the sender releases the address; 255: it owns it.</summary>
+    /// <summary>The sender's priority. 0 releases the address, and 255 identifies the address owner.</summary>
     public byte Priority { get; private init; }
 
     /// <summary>Adver Int, 1-255 seconds.</summary>

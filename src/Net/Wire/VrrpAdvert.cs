@@ -25,7 +25,7 @@ public readonly ref struct VrrpAdvert
     /// <summary>Virtual router id, 1-255.</summary>
     public byte Vrid { get; private init; }
 
-    /// <summary>0: the sender releases the address; 255: it owns it.</summary>
+    /// <summary>The sender's priority. 0 releases the address, and 255 identifies the address owner.</summary>
     public byte Priority { get; private init; }
 
     /// <summary>Max Advertise Interval, 1-4095 centiseconds.</summary>

@@ -35,7 +35,7 @@ public sealed class ConditionTests : ConfiguredProxyTest
     [InlineData("path-sub %2E%2e", "/a/%2e%2E/b", "/a/../b")]
     [InlineData("path-reg %2f", "/a%2Fb", "/a/b")]
     [InlineData("url-end %2F", "/a%2f", "/a/")]
-    public async Task Condition_distinguishes_targets(string condition, string matching, string other)
+    public async Task Condition_matches_one_URL_and_not_the_other(string condition, string matching, string other)
     {
         Configure(Rules($"deny if {{ {condition} }}"));
         Assert.Equal((403, 200), (await StatusAsync(matching), await StatusAsync(other)));

@@ -49,8 +49,8 @@ internal static class CheckReader
         return new CheckSettings(
             probe,
             inter,
-            OrInter(section, "fastinter", inter),
-            OrInter(section, "downinter", inter),
+            ReadOrDefaultToInter(section, "fastinter", inter),
+            ReadOrDefaultToInter(section, "downinter", inter),
             section.Duration("timeout", MinDuration, MaxDuration),
             section.Integer("rise", 1, 100),
             section.Integer("fall", 1, 100))
@@ -80,7 +80,7 @@ internal static class CheckReader
     }
 
     /// <summary>The value <c>inter</c> selects that key's interval, which is also HAProxy's default for fastinter and downinter.</summary>
-    private static TimeSpan OrInter(Section section, string key, TimeSpan inter) => section.Scalar(key) switch
+    private static TimeSpan ReadOrDefaultToInter(Section section, string key, TimeSpan inter) => section.Scalar(key) switch
     {
         null or { Text: "inter" } => inter,
         var scalar => section.Duration(scalar, MinDuration, MaxDuration, ", or the word inter"),

@@ -10,7 +10,8 @@ internal static class AdvertIntervals
     /// <summary>Selects the protocol's default interval.</summary>
     private const string AutoKeyword = "auto";
 
-    // keepalived's default, and twenty times the default here: 250 throttled VIPs send no more adverts than 13 unthrottled ones.
+    // The advert interval while heartbeats monitor the Master; it equals keepalived's default. 250 VIPs at this interval send no more
+    // adverts than 13 VIPs at the default of 50 ms.
     private static readonly TimeSpan ThrottledVrrp3 = TimeSpan.FromSeconds(1);
 
     // 640 adverts per second in total. At 5,000, the queues of three busy machines overflowed and Backups took over from live owners.

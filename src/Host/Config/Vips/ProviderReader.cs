@@ -52,9 +52,9 @@ internal static partial class ProviderReader
             return provider;
 
         provider = provider.Type == ProviderType.Program
-            ? provider with { Query = Program(section, "query"), Claim = Program(section, "claim") }
-            : provider with { TokenFile = TokenPath(section) };
-        provider = provider with { Server = Server(section, provider.Type, node) };
+            ? provider with { Query = ReadProgram(section, "query"), Claim = ReadProgram(section, "claim") }
+            : provider with { TokenFile = ReadTokenPath(section) };
+        provider = provider with { Server = ReadServer(section, provider.Type, node) };
         section.RejectUnknown();
         return provider;
     }
@@ -72,10 +72,10 @@ internal static partial class ProviderReader
         var provider = new ProviderSettings(name, type, "", timings);
         return type == ProviderType.Program
             ? provider with { User = ScriptUserReader.Read(section) }
-            : provider with { Url = Url(section) };
+            : provider with { Url = ReadUrl(section) };
     }
 
-    private static string Url(Section section)
+    private static string ReadUrl(Section section)
     {
         if (section.Scalar("url") is not { } text)
             return "";
@@ -89,7 +89,7 @@ internal static partial class ProviderReader
         return "";
     }
 
-    private static string TokenPath(Section section)
+    private static string ReadTokenPath(Section section)
     {
         var path = section.Scalar("token-file");
         // The error omits the value, which may be the token itself.
@@ -98,7 +98,7 @@ internal static partial class ProviderReader
         return path?.Text ?? "";
     }
 
-    private static ImmutableArray<string> Program(Section section, string key)
+    private static ImmutableArray<string> ReadProgram(Section section, string key)
     {
         var words = section.List(key);
         if (section.Own(key) is { } value && words is not [{ Text: ['/', ..] }, ..])
@@ -107,7 +107,7 @@ internal static partial class ProviderReader
     }
 
     /// <summary>Returns an empty string if the node has no entry. That is an error only if it is eligible for one of the VIPs.</summary>
-    private static string Server(Section section, ProviderType type, string node)
+    private static string ReadServer(Section section, ProviderType type, string node)
     {
         if (section.Block("servers") is not { } servers)
             return type == ProviderType.Program ? node : "";

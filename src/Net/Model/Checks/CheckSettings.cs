@@ -33,7 +33,7 @@ public sealed record CheckSettings(
     /// <summary>Where probes connect; null: the server's own host (HAProxy <c>addr</c>).</summary>
     public string? Host { get; init; }
 
-    /// <summary>1-65535; 0: the server's own (HAProxy <c>port</c>).</summary>
+    /// <summary>The port to check, 1-65535, or 0 for the server's own port (HAProxy <c>port</c>).</summary>
     public int Port { get; init; }
 
     /// <summary>

@@ -9,7 +9,7 @@ public sealed record PlacementSettings
     /// <summary>The maximum number of moves away from live, healthy owners per <see cref="MoveInterval"/>, 1-10000.</summary>
     public int MaxMoves { get; init; } = 20;
 
-    /// <summary>100 ms-1 h.</summary>
+    /// <summary>The period to which <see cref="MaxMoves"/> applies, from 100 ms to 1 hour.</summary>
     public TimeSpan MoveInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>If true, a VIP moves just to return to its home node. Otherwise it returns only when it has to move anyway.</summary>
@@ -21,6 +21,6 @@ public sealed record PlacementSettings
     /// </summary>
     public int FlapThreshold { get; init; } = 3;
 
-    /// <summary>1 s-1 d.</summary>
+    /// <summary>The time in which the flap score of a node or VIP decays by half, from 1 second to 1 day.</summary>
     public TimeSpan FlapHalfLife { get; init; } = TimeSpan.FromMinutes(1);
 }

@@ -72,7 +72,7 @@ internal sealed class ConnectionReuse
     // A request that cannot be resent justifies an extra system call.
     private bool AttachAndCheck(ServerConnection connection, Exchange user)
     {
-        connection.Use(user);
+        connection.AssignTo(user);
         return IsRepeatable || Sockets.IsIdle(connection.Fd);
     }
 }

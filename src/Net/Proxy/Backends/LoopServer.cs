@@ -56,7 +56,7 @@ internal sealed class LoopServer
     /// <summary>The settings, with the current weight. Null if the server was never in a pool.</summary>
     public PoolServer? Settings { get; private set; }
 
-    /// <summary>0-256. With 0, the server gets only sessions that are bound to it.</summary>
+    /// <summary>The server's weight, 0-256. With 0, the server gets only sessions that are bound to it.</summary>
     public int Weight => Settings!.Weight;
 
     /// <summary>The maximum number of concurrent sessions on this node, or <see cref="ServerLoad.NoLimit"/>.</summary>

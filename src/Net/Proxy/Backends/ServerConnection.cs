@@ -206,7 +206,7 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     public void PinToClient() => IsPrivate = PinsClient = true;
 
     /// <summary>Assigns the connection to another request.</summary>
-    public void Use(Exchange user)
+    public void AssignTo(Exchange user)
     {
         (_user, _isKept) = (user, false);
         Uses++;

@@ -29,7 +29,7 @@ internal sealed class ServerNameTable
             return backend;
         for (var dot = text[1..].IndexOf('.'); dot >= 0;)
         {
-            // The character before the dot is no longer needed: the pattern is made in place.
+            // Builds the wildcard "*.suffix" in place, by briefly replacing the character before the dot.
             var pattern = text[dot..];
             var kept = pattern[0];
             pattern[0] = '*';

@@ -265,7 +265,7 @@ internal sealed class StickTable
 
     private bool IsAlive(long used, long now) => used != 0 && used + _lifetime > now && !IsTooFarInFuture(used, now);
 
-    // Written by a clock more than one lifetime fast. The entry would otherwise live until this clock caught up.
+    // True if the entry comes from a clock that is more than one lifetime ahead. It would otherwise live until the local clock caught up.
     private bool IsTooFarInFuture(long used, long now) => used - _lifetime > now;
 
     private StickEntry EntryAt(string backend, int slot) =>

@@ -11,7 +11,7 @@ public sealed class StatusCheckTests
     [InlineData("-check maybe")]
     [InlineData("-check yes -o")]
     [InlineData("-check yes -unknown 1")]
-    public async Task Usage_error_is_unknown(string arguments)
+    public async Task Usage_error_exits_with_status_UNKNOWN(string arguments)
     {
         await using var node = PbmNode.Start([.. Palettes.All]);
 
@@ -19,7 +19,7 @@ public sealed class StatusCheckTests
     }
 
     [Fact]
-    public async Task Invalid_node_address_is_unknown() =>
+    public async Task Invalid_node_address_exits_with_status_UNKNOWN() =>
         AssertUnknown(await PbmNode.PbmAtAsync("127.0.0.1:0", "status", "-check", "yes"));
 
     [Fact]

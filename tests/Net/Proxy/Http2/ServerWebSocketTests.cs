@@ -19,7 +19,7 @@ public sealed class ServerWebSocketTests
     private static readonly HttpPoolSettings Http2 = new() { UsesHttp2 = true };
 
     [Fact]
-    public void WebSocket_of_http1_passes_in_a_stream_to_the_server()
+    public void WebSocket_of_an_http1_client_reaches_an_http2_server()
     {
         using var plane = new HttpProxyFixture(pool: Http2);
         using var client = plane.Connect();

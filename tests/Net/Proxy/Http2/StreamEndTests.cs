@@ -84,7 +84,7 @@ public sealed class StreamEndTests
     }
 
     [Fact]
-    public void WebSocket_passes_in_a_stream()
+    public void WebSocket_of_an_http2_client_reaches_an_http1_server()
     {
         using var plane = new HttpProxyFixture();
         var client = new Http2TestPeer(plane.Connect());

@@ -29,7 +29,7 @@ public sealed class WireObserverTests : IDisposable
     }
 
     [Fact]
-    public void Router_that_keeps_advertising_is_a_rival_of_the_master()
+    public void Router_that_keeps_advertising_is_reported_as_a_conflicting_host()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
         RunUntil(() => _test.StateOf(51) == VipState.Master);
@@ -40,7 +40,7 @@ public sealed class WireObserverTests : IDisposable
     }
 
     [Fact]
-    public void Single_advertisement_is_not_a_rival()
+    public void Single_advertisement_is_not_reported_as_a_conflict()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
         RunUntil(() => _test.StateOf(51) == VipState.Master);
@@ -53,7 +53,7 @@ public sealed class WireObserverTests : IDisposable
     }
 
     [Fact]
-    public void Router_with_another_password_is_a_rival_once_it_replies_to_a_probe()
+    public void Router_with_another_password_is_reported_as_a_conflict_once_it_replies_to_a_probe()
     {
         _test.KeepFrames = true;
         _test.Vips.Open(CarpVip() with { AddressOwner = true, IsAddressOwner = true }, 200, _test.Link);
