@@ -1,6 +1,7 @@
 using HaActors.Bench;
 using HaActors.Bench.Failover;
 using HaActors.Bench.Fuzz;
+using HaActors.Bench.Growth;
 using HaActors.Bench.Health;
 using HaActors.Bench.Idle;
 using HaActors.Bench.Matching;
@@ -30,6 +31,8 @@ try
             return CapacityBench.Run();
         case ["site"]:
             return new SiteBench(programs).Run();
+        case ["growth", .. string[] subjects]:
+            return GrowthBench.Run(programs, subjects);
         case ["pool"]:
             return new PoolBench(programs).Run();
         case ["soak", .. string[] options]:
@@ -58,6 +61,8 @@ try
                                                      status 1 if the CPU time has grown by more than 0.3 % of a core
                   site                               three nodes with 250 addresses and 5,000 servers: start, idle CPU, a reload, planned moves;
                                                      status 1 if a target is missed
+                  growth [SUBJECT...]                CPU time at a usual size and at ten times that size; SUBJECT is connections, rules,
+                                                     certificates, servers or nodes
                   pool                               one address on one, two and three nodes; the owner's work for a request that it forwards; mode kernel
                                                      vs. direct connections; status 1 if a target is missed
                   soak [--seconds N] [--seed N]      3072 idle clients at a node with 1024 descriptors: its address stays; then random aborts of

@@ -1,0 +1,87 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Bench.Growth;
+
+/// <summary>Measures a frontend with many ECDSA P-256 certificates, each in one file with its key.</summary>
+internal static class CertificateGrowth
+{
+    private const int Handshakes = 50;
+
+    // A node examines the files twice, two seconds apart, after each start and reload. That work belongs to the start or reload.
+    private static readonly TimeSpan WatcherTime = TimeSpan.FromSeconds(6);
+
+    public static void Measure(string programs)
+    {
+        using var pair = new NodePair(programs, "certificates", 1000);
+        foreach (var node in pair.Nodes)
+        {
+            Directory.CreateDirectory(FolderOf(node));
+            for (var site = 1; site <= node.Size; site++)
+                Issue(node, site);
+        }
+
+        pair.Compare("start and the next 6 s, ms", node =>
+            (node.Start([$"ha.frontends.www.tls.certificates = \"{FolderOf(node)}\""]) + AwaitWatcher(node)).TotalMilliseconds);
+        pair.Compare("full handshake for the last name, µs", MeasureHandshake, rounds: 5, warmUps: 1);
+        pair.CompareIdle();
+        pair.Compare("reload of the frontend and the next 6 s, ms", node =>
+            (node.CpuOf(node.Reload) + AwaitWatcher(node)).TotalMilliseconds);
+        pair.Compare("renewal of one file, ms", MeasureRenewal);
+        pair.Compare("resident memory, MB", node => node.Node.Resources().ResidentMegabytes);
+    }
+
+    private static string FolderOf(SizedNode node) => Path.Combine(LabNetwork.StateFolder, $"{node.Node.Name}-certificates");
+
+    private static string NameOf(int site) => $"site{site:0000}.bench.test";
+
+    private static TimeSpan AwaitWatcher(SizedNode node) => node.CpuOf(() => Thread.Sleep(WatcherTime));
+
+    /// <returns>The certificate's hash.</returns>
+    private static string Issue(SizedNode node, int site)
+    {
+        using var certificate = TestCa.SelfSigned(NameOf(site), TimeSpan.FromDays(300));
+        using var key = certificate.GetECDsaPrivateKey()!;
+        var file = Path.Combine(FolderOf(node), $"{NameOf(site)}.pem");
+        File.WriteAllText(file, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
+        File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        return certificate.GetCertHashString();
+    }
+
+    private static double MeasureHandshake(SizedNode node) => node.CpuOf(() =>
+    {
+        for (var i = 0; i < Handshakes; i++)
+            Handshake(NameOf(node.Size));
+    }).TotalMicroseconds / Handshakes;
+
+    private static double MeasureRenewal(SizedNode node) => node.CpuOf(() =>
+    {
+        var renewed = Issue(node, node.Size);
+        Wait.Until(
+            $"the renewed certificate of {node.Node.Name}",
+            () => File.ReadAllText(node.Node.Log).Contains("Loaded the changed certificate", StringComparison.Ordinal)
+                && Handshake(NameOf(node.Size)) == renewed,
+            node.Node);
+    }).TotalMilliseconds;
+
+    /// <returns>The hash of the node's certificate, which must be for the name.</returns>
+    private static string Handshake(string name)
+    {
+        using var client = new TcpClient(AddressFamily.InterNetwork) { ReceiveTimeout = HttpClients.TimeoutMilliseconds };
+        client.Connect(IPAddress.Loopback, SizedNode.Port);
+        using var stream = new SslStream(client.GetStream());
+        stream.AuthenticateAsClient(new SslClientAuthenticationOptions
+        {
+            TargetHost = name,
+            AllowTlsResume = false,
+            // The certificates are self-signed. An empty trust store spares the client a search of the system's.
+            CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
+            RemoteCertificateValidationCallback = (_, _, _, errors) => errors == SslPolicyErrors.RemoteCertificateChainErrors,
+        });
+        return stream.RemoteCertificate!.GetCertHashString();
+    }
+}

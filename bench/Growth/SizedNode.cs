@@ -1,0 +1,75 @@
+using HaActors.Lab.Measure;
+using HaActors.Lab.Network;
+
+namespace HaActors.Bench.Growth;
+
+/// <summary>A single node of a given size. Its clients and servers run in its namespace and use loopback addresses.</summary>
+internal sealed class SizedNode : IDisposable
+{
+    public const int Port = 80;
+    public const int ServerPort = 7000;
+
+    private readonly PageServer _servers;
+    private readonly string _site;
+    private int _revision;
+
+    /// <param name="node">A node whose host exists.</param>
+    public SizedNode(LabNode node, int size)
+    {
+        (Node, Size) = (node, size);
+        _site = Path.Combine(LabNetwork.StateFolder, $"{node.Name}-site.conf");
+        _servers = PageServer.Start(node.Name, ServerPort);
+    }
+
+    public LabNode Node { get; }
+
+    public int Size { get; }
+
+    /// <summary>Starts the node and waits until its frontend listens.</summary>
+    /// <param name="site">The configuration. It must have the frontend <c>www</c>, whose mode, port and limit are set here.</param>
+    /// <returns>The CPU time of the start.</returns>
+    public TimeSpan Start(IEnumerable<string> site)
+    {
+        File.WriteAllLines(_site, site);
+        WriteNextRevision();
+        Node.Start();
+        var meter = new CpuMeter(Node);
+        // A listening socket of proc_net_tcp(5): its port, no remote address and the state TCP_LISTEN.
+        var listener = $":{Port:X4} 00000000:0000 0A";
+        // Until ip has entered the namespace and started the node, the process sees the machine's own sockets.
+        Wait.Until(
+            $"the frontend of {Node.Name}",
+            () => new FileInfo(Node.Log) is { Exists: true, Length: > 0 }
+                && File.ReadAllText($"/proc/{Node.ProcessId}/net/tcp").Contains(listener, StringComparison.Ordinal),
+            Node);
+        return meter.Used;
+    }
+
+    /// <summary>Changes one key of the frontend and waits until the node has applied it.</summary>
+    public void Reload()
+    {
+        WriteNextRevision();
+        LabNative.Signal(Node.ProcessId, LabNative.SigHangUp);
+        Wait.Until(
+            $"the reload of {Node.Name}",
+            () => File.ReadAllText(Node.Log).Contains($"revision {_revision} is active", StringComparison.Ordinal),
+            Node);
+    }
+
+    /// <summary>Runs an action in the node's namespace and returns the CPU time that the node used meanwhile.</summary>
+    public TimeSpan CpuOf(Action action)
+    {
+        var meter = new CpuMeter(Node);
+        NamespaceThread.Start(Node.Name, action).Join();
+        return meter.Used;
+    }
+
+    public void Dispose()
+    {
+        _servers.Dispose();
+        Node.Dispose();
+    }
+
+    private void WriteNextRevision() =>
+        Node.WriteConfig(_site, $"ha.frontends.www {{ mode = http, bind = \"*:{Port}\", log = false, maxconn = {200_000 + ++_revision} }}");
+}
