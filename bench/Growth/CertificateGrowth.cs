@@ -26,7 +26,8 @@ internal static class CertificateGrowth
         }
 
         pair.Compare("start and the next 6 s, ms", node =>
-            (node.Start([$"ha.frontends.www.tls.certificates = \"{FolderOf(node)}\""]) + AwaitWatcher(node)).TotalMilliseconds);
+            (node.Start(backends: 0, [$"ha.frontends.www.tls.certificates = \"{FolderOf(node)}\""]) + AwaitWatcher(node))
+                .TotalMilliseconds);
         pair.Compare("full handshake for the last name, µs", MeasureHandshake, rounds: 5, warmUps: 1);
         pair.CompareIdle();
         pair.Compare("reload of the frontend and the next 6 s, ms", node =>

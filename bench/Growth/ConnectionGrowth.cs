@@ -25,7 +25,7 @@ internal static class ConnectionGrowth
         {
             foreach (var node in pair.Nodes)
             {
-                node.Start([
+                node.Start(backends: 1, [
                     "ha.frontends.www { backend = app, timeout-http-keep-alive = 1h }",
                     $"ha.backends.app.servers.s1.address = \"127.0.0.1:{SizedNode.ServerPort}\"",
                 ]);

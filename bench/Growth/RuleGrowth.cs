@@ -6,7 +6,7 @@ internal static class RuleGrowth
     public static void Measure(string programs)
     {
         using var pair = new NodePair(programs, "host rules, each with a backend", 1000);
-        pair.Compare("start, ms", node => node.Start(Site(node.Size)).TotalMilliseconds);
+        pair.Compare("start, ms", node => node.Start(backends: node.Size, Site(node.Size)).TotalMilliseconds);
         pair.Compare("request for the last rule, µs", node => HttpClients.MeasureRequest(node, HostOf(node.Size)), rounds: 9, warmUps: 10);
         pair.CompareIdle();
         pair.Compare("reload of the frontend, ms", node => node.CpuOf(node.Reload).TotalMilliseconds, rounds: 3);

@@ -10,13 +10,15 @@ internal static class ServerGrowth
     public static void Measure(string programs)
     {
         using var pair = new NodePair(programs, "servers", 5000);
-        pair.Compare("start, ms", node => node.Start(Site(node.Size / ServersPerBackend)).TotalMilliseconds);
+        pair.Compare("start, ms", node => node.Start(BackendsOf(node), Site(BackendsOf(node))).TotalMilliseconds);
         foreach (var node in pair.Nodes)
             Wait.Until($"the checks of {node.Node.Name}", () => IsComplete(Scrape(node), node), node.Node);
         pair.Compare("scrape of /metrics, ms", MeasureScrape, rounds: 7, warmUps: 5);
         pair.Compare("size of /metrics, MB", node => Scrape(node).Length / 1e6);
         pair.Compare("resident memory, MB", node => node.Node.Resources().ResidentMegabytes);
     }
+
+    private static int BackendsOf(SizedNode node) => node.Size / ServersPerBackend;
 
     private static double MeasureScrape(SizedNode node) => node.CpuOf(() =>
     {

@@ -25,23 +25,16 @@ internal sealed class SizedNode : IDisposable
 
     public int Size { get; }
 
-    /// <summary>Starts the node and waits until its frontend listens.</summary>
+    /// <summary>Starts the node and waits until its frontend listens and its backends have servers.</summary>
     /// <param name="site">The configuration. It must have the frontend <c>www</c>, whose mode, port and limit are set here.</param>
     /// <returns>The CPU time of the start.</returns>
-    public TimeSpan Start(IEnumerable<string> site)
+    public TimeSpan Start(int backends, IEnumerable<string> site)
     {
         File.WriteAllLines(_site, site);
         WriteNextRevision();
         Node.Start();
         var meter = new CpuMeter(Node);
-        // A listening socket of proc_net_tcp(5): its port, no remote address and the state TCP_LISTEN.
-        var listener = $":{Port:X4} 00000000:0000 0A";
-        // Until ip has entered the namespace and started the node, the process sees the machine's own sockets.
-        Wait.Until(
-            $"the frontend of {Node.Name}",
-            () => new FileInfo(Node.Log) is { Exists: true, Length: > 0 }
-                && File.ReadAllText($"/proc/{Node.ProcessId}/net/tcp").Contains(listener, StringComparison.Ordinal),
-            Node);
+        Wait.Until($"the start of {Node.Name}", () => File.Exists(Node.Log) && IsServing(File.ReadAllLines(Node.Log), backends), Node);
         return meter.Used;
     }
 
@@ -69,6 +62,12 @@ internal sealed class SizedNode : IDisposable
         _servers.Dispose();
         Node.Dispose();
     }
+
+    private static bool IsServing(string[] log, int backends) =>
+        log.Any(line => line.Contains("Frontend www listens", StringComparison.Ordinal))
+        && log.Where(line => line.Contains(" uses ", StringComparison.Ordinal))
+            .Select(line => line.Split(": Backend ") is [_, var text] ? text.Split(' ')[0] : null)
+            .OfType<string>().Distinct().Count() >= backends;
 
     private void WriteNextRevision() =>
         Node.WriteConfig(_site, $"ha.frontends.www {{ mode = http, bind = \"*:{Port}\", log = false, maxconn = {200_000 + ++_revision} }}");
