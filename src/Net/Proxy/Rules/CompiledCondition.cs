@@ -36,10 +36,18 @@ internal abstract class CompiledCondition
         _ => throw new ArgumentOutOfRangeException(nameof(condition), condition, null),
     };
 
+    /// <summary>
+    /// The condition is false unless the host is one of these names, or ends with one that starts with a dot. Null if any host may match.
+    /// </summary>
+    public virtual IEnumerable<byte[]>? RequiredHosts => null;
+
     public abstract bool Evaluate(in MessageView message);
 
     private sealed class AllOf(CompiledCondition[] parts) : CompiledCondition
     {
+        public override IEnumerable<byte[]>? RequiredHosts =>
+            parts.Select(part => part.RequiredHosts).FirstOrDefault(hosts => hosts is not null);
+
         public override bool Evaluate(in MessageView message)
         {
             foreach (var part in parts)
@@ -54,6 +62,9 @@ internal abstract class CompiledCondition
 
     private sealed class AnyOf(CompiledCondition[] parts) : CompiledCondition
     {
+        public override IEnumerable<byte[]>? RequiredHosts =>
+            parts.Select(part => part.RequiredHosts).ToArray() is var all && all.Contains(null) ? null : all.SelectMany(hosts => hosts!);
+
         public override bool Evaluate(in MessageView message)
         {
             foreach (var part in parts)

@@ -7,18 +7,27 @@ namespace HaActors.Net.Proxy.Rules;
 /// <summary>
 /// The request or response rules of a frontend or backend, compiled for each loop when the settings change. Evaluation allocates nothing.
 /// </summary>
-/// <param name="seesChanges">
-/// True if conditions and templates see the changes of earlier rules, including those of earlier sets. False if they see the message as
-/// received.
-/// </param>
-internal sealed class RuleSet(ImmutableArray<HttpRule> rules, EventLoop loop, bool seesChanges)
+internal sealed class RuleSet
 {
-    private readonly CompiledRule[] _rules = [.. rules.Select(rule => new CompiledRule(rule, loop))];
+    private readonly CompiledRule[] _rules;
+    private readonly HostIndex _index;
+    private readonly bool _seesChanges;
+
+    /// <param name="seesChanges">
+    /// True if conditions and templates see the changes of earlier rules, including those of earlier sets. False if they see the message as
+    /// received.
+    /// </param>
+    public RuleSet(ImmutableArray<HttpRule> rules, EventLoop loop, bool seesChanges)
+    {
+        _rules = [.. rules.Select(rule => new CompiledRule(rule, loop))];
+        _index = new HostIndex(_rules.Select(rule => rule.When));
+        _seesChanges = seesChanges;
+    }
 
     public bool IsEmpty => _rules.Length == 0;
 
     /// <summary>Returns the changes that conditions and templates may see, or null.</summary>
-    public MessageChanges? VisibleChanges(MessageChanges changes) => seesChanges ? changes : null;
+    public MessageChanges? VisibleChanges(MessageChanges changes) => _seesChanges ? changes : null;
 
     /// <summary>
     /// Applies the rules to a message. Removed fields are marked as dropped; all other edits are collected in the changes.
@@ -30,8 +39,9 @@ internal sealed class RuleSet(ImmutableArray<HttpRule> rules, EventLoop loop, bo
         MessageChanges changes, scoped in MessageView message, ref LoopBackend? backend, Action<HttpRule>? trace = null)
     {
         var isAllowed = false;
-        foreach (var rule in _rules)
+        for (var i = _index.Next(0, message); i < _rules.Length; i = _index.Next(i + 1, message))
         {
+            var rule = _rules[i];
             if ((isAllowed && rule.Backend is null) || (rule.When is not null && !rule.When.Evaluate(message)))
                 continue;
             trace?.Invoke(rule.Source);

@@ -60,6 +60,11 @@ internal sealed class TextCondition : CompiledCondition
             && test.Values.Any(value => dots.Any(each => value.Contains(each, StringComparison.OrdinalIgnoreCase)));
     }
 
+    public override IEnumerable<byte[]>? RequiredHosts =>
+        _isHost && _asWritten.NamesOrDomains is { } written && _normalized.NamesOrDomains is { } normalized
+            ? written.Concat(normalized)
+            : null;
+
     public override bool Evaluate(in MessageView message) => _subject switch
     {
         HttpSubject.Path or HttpSubject.Url => message.Request is not null && MatchesTarget(message),
@@ -148,6 +153,7 @@ internal sealed class TextCondition : CompiledCondition
             || ((!target.HasDotSegments || _detectsDotSegments) && MatchesInAnyEscapeCase(sent));
     }
 
+    // HostIndex must look up every spelling of the host that this method compares.
     private bool MatchesHeader(in MessageView message)
     {
         var hostOf = _isHost && message.Request is { NormalizesHost: true } ? message.Request : null;

@@ -9,8 +9,12 @@ namespace HaActors.Net.Proxy.Rules;
 /// <summary>Compares a text with the values of a condition, without allocation. Used by one loop.</summary>
 internal sealed class TextMatcher
 {
+    // Comparing fewer values costs about as much as a lookup.
+    private const int MinHashedValues = 8;
+
     private readonly HttpMatch _match;
     private readonly byte[][] _values;
+    private readonly Dictionary<ulong, byte[][]>? _valuesByHash;    // set for a long list of exact values
     private readonly Regex[] _regexes;
     private readonly bool _ignoreCase;
     private readonly char[] _text;
@@ -24,11 +28,20 @@ internal sealed class TextMatcher
         (_match, _ignoreCase) = (test.Match, test.IgnoreCase);
         var isRegex = test.Match == HttpMatch.Regex;
         _values = isRegex ? [] : [.. values];
+        if (_match == HttpMatch.Exact && _values.Length >= MinHashedValues)
+            _valuesByHash = _values.GroupBy(value => CaselessHash.Of(value)).ToDictionary(group => group.Key, group => group.ToArray());
         _regexes = isRegex ? [.. test.Values.Select(value => Patterns.Compile(value, test.IgnoreCase))] : [];
         _text = isRegex ? new char[buffer.Length] : [];
         _converters = test.Converters.Length == 0 ? [] : [.. TextFormat.SplitAtCommas(test.Converters).Select(TextConverter.Parse)];
         _buffer = buffer;
     }
+
+    /// <summary>The values, if a text matches only by being one of them or by ending with one that starts with a dot; else null.</summary>
+    public IEnumerable<byte[]>? NamesOrDomains =>
+        _converters.Length == 0
+        && (_match == HttpMatch.Exact || (_match == HttpMatch.End && Array.TrueForAll(_values, value => value is [(byte)'.', ..])))
+            ? _values
+            : null;
 
     public bool Matches(ReadOnlySpan<byte> text)
     {
@@ -50,7 +63,8 @@ internal sealed class TextMatcher
             return true;
         if (_match == HttpMatch.Regex)
             return MatchesRegex(text);
-        foreach (var value in _values)
+        var candidates = _valuesByHash is null ? _values : _valuesByHash.TryGetValue(CaselessHash.Of(text), out var found) ? found : [];
+        foreach (var value in candidates)
         {
             if (Compare(text, value))
                 return true;
