@@ -40,7 +40,8 @@ internal sealed class HealthCheckActor : ReceiveActor
     /// <param name="takesSample">True to probe only the first server until a probe fails or <see cref="CheckAll"/> arrives.</param>
     public static Props Props(
         BackendSettings backend, ImmutableArray<CheckedServer> servers, HealthServices services, bool takesSample = false) =>
-        Akka.Actor.Props.Create(() => new HealthCheckActor(new StrongBox<SetServers>(new(backend, servers)), services, takesSample));
+        // Not an expression, whose arguments Akka would compile for each of possibly thousands of backends.
+        Akka.Actor.Props.Create<HealthCheckActor>(new StrongBox<SetServers>(new(backend, servers)), services, takesSample);
 
     protected override void PreStart()
     {

@@ -37,7 +37,7 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
     private static IEnumerable<CatalogListener> ListenersOf(FrontendSettings frontend, ServiceSettings settings)
     {
         ImmutableArray<string> backends =
-            [.. settings.Backends.Select(backend => backend.Name).Where(frontend.Serves).Order(StringComparer.Ordinal)];
+            [.. settings.Backends.Select(backend => backend.Name).Intersect(frontend.ServedBackends()).Order(StringComparer.Ordinal)];
         return frontend.Binds.Select(bind => Listener(bind, false))
             .Concat((frontend.Kernel?.UdpBinds ?? []).Select(bind => Listener(bind, true)));
 

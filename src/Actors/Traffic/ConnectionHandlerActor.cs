@@ -42,7 +42,8 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(BackendSettings backend, IDataPlane dataPlane, TimeProvider time) =>
-        Akka.Actor.Props.Create(() => new ConnectionHandlerActor(new StrongBox<BackendSettings>(backend), dataPlane, time));
+        // Not an expression, whose arguments Akka would compile for each of possibly thousands of backends.
+        Akka.Actor.Props.Create<ConnectionHandlerActor>(new StrongBox<BackendSettings>(backend), dataPlane, time);
 
     private long OpenSessions => _last?.Servers.Sum(server => server.Sessions) ?? 0;
 

@@ -49,7 +49,7 @@ internal static class IdleFrontends
 
     private static IEnumerable<(string Backend, ServerSettings Server)> ServersOf(FrontendSettings frontend, ServiceSettings settings) =>
         from backend in settings.Backends
-        where frontend.Serves(backend.Name)
+        join served in frontend.ServedBackends().Distinct() on backend.Name equals served
         from server in backend.Servers
         select (backend.Name, server);
 

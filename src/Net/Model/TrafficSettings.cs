@@ -107,13 +107,21 @@ public sealed record FrontendSettings(
     /// <summary>A disabled frontend is validated like the others, but never opened.</summary>
     public bool Disabled { get; init; }
 
-    /// <summary>Whether this frontend can route to a backend: by default, by a rule, or by TLS server name in mode tcp.</summary>
-    public bool Serves(string backend) => Backend == backend || (Http is null
-        ? ServerNames.Any(rule => rule.Backend == backend) || SelectsBackend(ConnectionRules, backend)
-        : SelectsBackend(Http.Rules, backend));
+    /// <summary>Whether this frontend can route to a backend. Scans all rules; use <see cref="ServedBackends"/> for many.</summary>
+    public bool Serves(string backend) => ServedBackends().Contains(backend);
 
-    private static bool SelectsBackend(ImmutableArray<HttpRule> rules, string backend) => rules.Any(rule =>
-        backend == ((rule.Action as HttpAction.UseBackend)?.Backend ?? (rule.Action as HttpAction.ForwardAuth)?.Backend));
+    /// <summary>The backends that this frontend can route to: by default, by a rule, or by TLS server name in mode tcp.</summary>
+    public IEnumerable<string> ServedBackends()
+    {
+        yield return Backend;
+        foreach (var name in Http is null ? ServerNames : [])
+            yield return name.Backend;
+        foreach (var rule in Http?.Rules ?? ConnectionRules)
+        {
+            if (((rule.Action as HttpAction.UseBackend)?.Backend ?? (rule.Action as HttpAction.ForwardAuth)?.Backend) is { } backend)
+                yield return backend;
+        }
+    }
 }
 
 /// <summary>One TLS server name of a frontend.</summary>

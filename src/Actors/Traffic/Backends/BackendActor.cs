@@ -72,7 +72,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     /// <param name="node">This node, for <see cref="BackendSettings.PreferLocal"/>.</param>
     /// <param name="isNew">True if the data plane has no pool for the backend from an earlier actor system.</param>
     public static Props Props(BackendSettings backend, NodeSettings node, TrafficServices services, bool isNew = false) =>
-        Akka.Actor.Props.Create(() => new BackendActor(new StrongBox<BackendSettings>(backend), node, services, isNew));
+        // Not an expression, whose arguments Akka would compile for each of possibly thousands of backends.
+        Akka.Actor.Props.Create<BackendActor>(new StrongBox<BackendSettings>(backend), node, services, isNew);
 
     protected override void PreStart()
     {

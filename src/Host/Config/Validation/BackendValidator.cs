@@ -8,6 +8,10 @@ namespace HaActors.Host.Config.Validation;
 /// <summary>Validates that each backend is consistent in itself and with the frontends that use it.</summary>
 internal sealed class BackendValidator(ConfigValidationContext context)
 {
+    private readonly ILookup<string, FrontendSettings> _frontendsByBackend = context.Services.Frontends
+        .SelectMany(frontend => frontend.ServedBackends().Distinct(), (frontend, backend) => (Frontend: frontend, Backend: backend))
+        .ToLookup(pair => pair.Backend, pair => pair.Frontend);
+
     public void Validate()
     {
         foreach (var backend in context.Services.Backends)
@@ -34,10 +38,10 @@ internal sealed class BackendValidator(ConfigValidationContext context)
         PathOf(backend, $"servers.{server.Name}.{key}");
 
     private IEnumerable<FrontendSettings> TcpFrontendsOf(BackendSettings backend) =>
-        context.Services.Frontends.Where(frontend => frontend is { Http: null, Kernel: null } && frontend.Serves(backend.Name));
+        _frontendsByBackend[backend.Name].Where(frontend => frontend is { Http: null, Kernel: null });
 
     private IEnumerable<FrontendSettings> HttpFrontendsOf(BackendSettings backend) =>
-        context.Services.Frontends.Where(frontend => frontend.Http is not null && frontend.Serves(backend.Name));
+        _frontendsByBackend[backend.Name].Where(frontend => frontend.Http is not null);
 
     /// <summary>The configured servers, and one that stands for all discovered servers.</summary>
     private static IEnumerable<ServerSettings> AllServers(BackendSettings backend) =>

@@ -9,6 +9,7 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
 {
     private readonly HashSet<string> _invalidPaths = [.. reading.Errors.Select(e => e.Path)];
     private readonly HashSet<(string Path, string Rule)> _shared = [];
+    private HashSet<string>? _backendNames;
 
     public HostSettings Settings => settings;
 
@@ -57,7 +58,7 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
     }
 
     public void MustBeBackend(string path, string name) =>
-        MustBeOneOf(Services.Backends.Select(backend => backend.Name), path, name, "a backend");
+        MustBeOneOf(_backendNames ??= [.. Services.Backends.Select(backend => backend.Name)], path, name, "a backend");
 
     /// <param name="kind">The kind of object, with its article, such as "a backend".</param>
     public void MustBeOneOf(IEnumerable<string> known, string path, string name, string kind)
