@@ -54,6 +54,9 @@ public static class HaproxyColumns
     private static readonly FrozenDictionary<string, int> IndexByName =
         All.Select((column, i) => (column.Name, i)).ToFrozenDictionary(each => each.Name, each => each.i);
 
+    /// <summary>Returns the position of a column in a line.</summary>
+    public static int IndexOf(string column) => IndexByName[column];
+
     /// <summary>Returns the value of a column in a line. It is empty where HAProxy has no value either.</summary>
-    public static string Of(this ImmutableArray<string> line, string column) => line[IndexByName[column]];
+    public static string Of(this ImmutableArray<string> line, string column) => line[IndexOf(column)];
 }

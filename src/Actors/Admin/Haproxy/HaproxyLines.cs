@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -17,6 +16,8 @@ public static class HaproxyLines
     private static readonly string[] StatusClassColumns = ["hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx", "hrsp_5xx", "hrsp_other"];
 
     private static readonly string[] TimerColumns = ["qtime", "ctime", "rtime", "ttime"];
+
+    private static readonly string[] MaxTimerColumns = ["qtime_max", "ctime_max", "rtime_max", "ttime_max"];
 
     private static readonly ImmutableDictionary<BalanceAlgorithm, string> Algorithms = ImmutableDictionary<BalanceAlgorithm, string>.Empty
         .Add(BalanceAlgorithm.RoundRobin, "roundrobin")
@@ -45,41 +46,36 @@ public static class HaproxyLines
         TimeProvider time)
     {
         var lines = ImmutableArray.CreateBuilder<ImmutableArray<string>>();
+        var frontends = counters.Frontends.ToLookup(each => each.Frontend);
         foreach (var (frontend, i) in settings.Frontends.Select((each, i) => (each, i)))
-            lines.Add(Line(Frontend(frontend, i, counters.Frontends.FirstOrDefault(each => each.Frontend == frontend.Name))));
+            lines.Add(Frontend(frontend, i, frontends[frontend.Name].FirstOrDefault()).ToLine());
 
         var all = counters.Servers.ToLookup(each => each.Backend);
+        var backends = counters.Backends.ToLookup(each => each.Backend);
+        var httpBackends = settings.Frontends.Where(each => each.Http is not null).SelectMany(each => each.ServedBackends()).ToHashSet();
         foreach (var (backend, i) in settings.Backends.Select((each, i) => (each, i)))
         {
             var id = settings.Frontends.Length + i + 1;
-            var isHttp = settings.Frontends.Any(frontend => frontend.Http is not null && frontend.Serves(backend.Name));
+            var isHttp = httpBackends.Contains(backend.Name);
             var servers = all[backend.Name].ToDictionary(each => each.Server);
             var table = tables.GetValueOrDefault(backend.Name);
             var states = table?.Servers.ToDictionary(each => each.Server) ?? [];
             foreach (var (server, n) in backend.Servers.Select((each, n) => (each, n)))
             {
                 var state = states.GetValueOrDefault(server.Name);
-                lines.Add(Line(Server(backend, server, id, n + 1, servers.GetValueOrDefault(server.Name), state, isHttp)
-                    .With(HaproxyChecks.Of(backend, server, state, time))));
+                lines.Add(Server(backend, server, id, n + 1, servers.GetValueOrDefault(server.Name), state, isHttp)
+                    .With(HaproxyChecks.Of(backend, server, state, time)).ToLine());
             }
 
-            lines.Add(
-                Line(
-                    Backend(
-                        backend,
-                        id,
-                        servers.Values,
-                        counters.Backends.FirstOrDefault(each => each.Backend == backend.Name),
-                        table?.Servers ?? [],
-                        isHttp)
-                        .With(HaproxyChecks.Of(table?.History, time))));
+            var whole = Backend(backend, id, servers.Values, backends[backend.Name].FirstOrDefault(), table?.Servers ?? [], isHttp);
+            lines.Add(whole.With(HaproxyChecks.Of(table?.History, time)).ToLine());
         }
 
         return lines.ToImmutable();
     }
 
-    private static Dictionary<string, object> Frontend(FrontendSettings frontend, int index, FrontendCounters? read) =>
-        new Dictionary<string, object>
+    private static HaproxyLineBuilder Frontend(FrontendSettings frontend, int index, FrontendCounters? read) =>
+        new HaproxyLineBuilder
         {
             ["pxname"] = frontend.Name,
             ["svname"] = "FRONTEND",
@@ -117,7 +113,7 @@ public static class HaproxyLines
             .. StatusClassColumns.Zip(read.Answers, (column, count) => (column, (object)count)),
         ]);
 
-    private static Dictionary<string, object> Server(
+    private static HaproxyLineBuilder Server(
         BackendSettings backend,
         ServerSettings server,
         int id,
@@ -125,7 +121,7 @@ public static class HaproxyLines
         ServerCounters? read,
         HealthMessages.BackendServer? state,
         bool isHttp) =>
-        new Dictionary<string, object>
+        new HaproxyLineBuilder
         {
             ["pxname"] = backend.Name,
             ["svname"] = server.Name,
@@ -161,7 +157,7 @@ public static class HaproxyLines
             ["mode"] = isHttp ? "http" : "tcp",
         }.With(Exchanges(read?.Exchanges ?? new(), isHttp));
 
-    private static Dictionary<string, object> Backend(
+    private static HaproxyLineBuilder Backend(
         BackendSettings backend,
         int id,
         IEnumerable<ServerCounters> servers,
@@ -178,7 +174,7 @@ public static class HaproxyLines
         var weight = usable[false].Any()
             ? usable[false].Sum()
             : backend.Balancing.AllBackups ? usable[true].Sum() : usable[true].FirstOrDefault();
-        return new Dictionary<string, object>
+        return new HaproxyLineBuilder
         {
             ["pxname"] = backend.Name,
             ["svname"] = "BACKEND",
@@ -220,18 +216,11 @@ public static class HaproxyLines
         ("reuse", read.Reuses),
         ("lastsess", read.SinceLast is { } since ? (long)since.TotalSeconds : -1),
         .. TimerColumns.Zip(read.Times, (timer, time) => (timer, (object)time.Average)),
-        .. TimerColumns.Zip(read.Times, (timer, time) => (timer + "_max", (object)time.Longest)),
+        .. MaxTimerColumns.Zip(read.Times, (timer, time) => (timer, (object)time.Longest)),
         .. isHttp
             ? StatusClassColumns.Zip(read.Answers, (column, count) => (column, (object)count)).Append(("req_tot", read.Requests))
             : [],
     ];
-
-    private static Dictionary<string, object> With(this Dictionary<string, object> values, IEnumerable<(string Column, object Value)> more)
-    {
-        foreach (var (column, value) in more)
-            values[column] = value;
-        return values;
-    }
 
     private static bool AcceptsNewSessions(HealthMessages.BackendServer state) =>
         state.State.AcceptsNewSessions() && state.Admin == AdminState.Ready && state.Weight > 0;
@@ -248,9 +237,4 @@ public static class HaproxyLines
         { State: HealthState.Draining or HealthState.Standby } => "NOLB",
         _ => "UP",
     };
-
-    private static ImmutableArray<string> Line(Dictionary<string, object> values) =>
-    [
-        .. HaproxyColumns.All.Select(column => Convert.ToString(values.GetValueOrDefault(column.Name), CultureInfo.InvariantCulture) ?? ""),
-    ];
 }

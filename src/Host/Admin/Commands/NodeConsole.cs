@@ -192,8 +192,12 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         ? ChangeAsync("ban", new ClientMessages.RemoveBan(parsed), "lifted")
         : FailureTask($"-network {network}: {NetworkListReader.SyntaxMessage}");
 
-    /// <summary>All metrics in Prometheus' text format.</summary>
-    public Task<CommandResult> MetricsAsync() => ExecuteAsync(async () => new CommandResult(true, await NodeMetrics.TextAsync(this)));
+    /// <summary>Adds all metrics to a text. It is incomplete if the result is a failure.</summary>
+    public Task<CommandResult> MetricsAsync(PrometheusText text) => ExecuteAsync(async () =>
+    {
+        await NodeMetrics.AddAsync(text, this);
+        return new CommandResult(true, "");
+    });
 
     /// <summary>The counters of this node in HAProxy's CSV format.</summary>
     public Task<CommandResult> CsvAsync() => ExecuteAsync(async () =>

@@ -236,8 +236,20 @@ internal sealed partial class StatusPages : IAsyncDisposable
     private async Task CsvAsync(HttpContext context) =>
         await TextAsync(context, _console is { } console ? await console.CsvAsync() : NotInService, "text/plain; charset=utf-8");
 
-    private async Task MetricsAsync(HttpContext context) =>
-        await TextAsync(context, _console is { } console ? await console.MetricsAsync() : NotInService, PrometheusText.ContentType);
+    private async Task MetricsAsync(HttpContext context)
+    {
+        var text = new PrometheusText();
+        var result = _console is { } console ? await console.MetricsAsync(text) : NotInService;
+        if (!result.Ok)
+        {
+            await TextAsync(context, result, PrometheusText.ContentType);
+            return;
+        }
+
+        context.Response.ContentType = PrometheusText.ContentType;
+        foreach (var chunk in text.Chunks().TakeWhile(_ => !context.RequestAborted.IsCancellationRequested))
+            await context.Response.Body.WriteAsync(chunk);
+    }
 
     private static async Task TextAsync(HttpContext context, CommandResult result, string contentType)
     {

@@ -4,6 +4,7 @@ using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Host.Tests.Config;
 using HaActors.Net.Proxy;
 using HaActors.Net.Status;
@@ -140,10 +141,11 @@ public sealed partial class MetricsTests : IDisposable
 
     private async Task<string> RenderAsync()
     {
-        var result =
-            await new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader()).MetricsAsync();
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
+        var text = new PrometheusText();
+        var result = await console.MetricsAsync(text);
         Assert.True(result.Ok, result.Text);
-        return result.Text;
+        return text.ToString();
     }
 
     [GeneratedRegex(@"^([a-z_]+?)(?:_bucket|_sum|_count)?[{ ]", RegexOptions.Multiline)]

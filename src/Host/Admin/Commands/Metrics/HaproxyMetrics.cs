@@ -41,49 +41,57 @@ internal static class HaproxyMetrics
             .Select(each => (each[0], each[1].Split('/')[0], each[1].EndsWith("/ms", StringComparison.Ordinal) ? 0.001 : 1)),
     ];
 
-    private static readonly string[] States = ["DOWN", "UP", "MAINT", "DRAIN", "NOLB"];
+    private static readonly (string Name, LabelSet Label)[] States =
+        [.. "DOWN UP MAINT DRAIN NOLB".Split(' ').Select(state => (state, new LabelSet(("state", state))))];
 
-    private static readonly string[] Classes = ["1xx", "2xx", "3xx", "4xx", "5xx", "other"];
+    private static readonly (int Column, LabelSet Label)[] Classes =
+    [
+        .. "1xx 2xx 3xx 4xx 5xx other".Split(' ').Select(code => (HaproxyColumns.IndexOf($"hrsp_{code}"), new LabelSet(("code", code)))),
+    ];
 
     public static PrometheusText Add(PrometheusText text, ImmutableArray<Line> lines)
     {
+        var byType = lines.ToLookup(line => line.Of("type"), line => new Row(line, LabelsOf(line), StateOf(line)));
         foreach (var (type, owner) in new[] { ("0", "frontend"), ("1", "backend"), ("2", "server") })
         {
-            var own = lines.Where(line => line.Of("type") == type).ToList();
+            var own = byType[type].ToArray();
             foreach (var (metric, column, unit) in Metrics.Where(each => owner == "backend" || each.Column is not ("act" or "bck")))
-            {
-                var samples = own.Where(line => line.Of(column).Length > 0)
-                    .Select(line => new Sample(Number(line, column) * unit, Labels(line)))
-                    .ToList();
-                if (samples.Count > 0)
-                    Add(text, $"haproxy_{owner}_{metric}", $"Column {column} of HAProxy's statistics.", samples);
-            }
+                Add(text, $"haproxy_{owner}_{metric}", $"Column {column} of HAProxy's statistics.", ColumnSamples(own, column, unit));
 
             // A frontend is only up or down. A server has more states, as do its checks.
-            var states = owner == "server" ? States : States[..2];
             text.Gauge(
                 $"haproxy_{owner}_status",
                 "1 for the current state.",
-                own.SelectMany(line =>
-                    states.Select(state => new Sample(StateOf(line) == state ? 1 : 0, [.. Labels(line), ("state", state)]))));
+                own.SelectMany(
+                    _ => owner == "server" ? States : States[..2],
+                    (row, state) => new Sample(row.State == state.Name ? 1 : 0, row.Labels, state.Label)));
             text.Counter(
                 $"haproxy_{owner}_http_responses_total",
                 "HTTP responses by status class.",
-                own.Where(line => line.Of("hrsp_1xx").Length > 0).SelectMany(
-                    line => Classes.Select(code => new Sample(Number(line, $"hrsp_{code}"), [.. Labels(line), ("code", code)]))));
+                own.Where(row => row.Line.Of("hrsp_1xx").Length > 0)
+                    .SelectMany(_ => Classes, (row, code) => new Sample(Number(row.Line[code.Column]), row.Labels, code.Label)));
         }
 
-        var servers = lines.Where(line => line.Of("type") == "2").ToList();
+        var servers = byType["2"];
         return text
             .Gauge(
                 "haproxy_server_check_status",
                 "1 for the result of the last health check; other results are omitted.",
-                servers.Where(line => line.Of("check_status").Length > 0).Select(
-                    line => new Sample(1, [.. Labels(line), ("state", line.Of("check_status"))])))
-            .Gauge("haproxy_backend_agg_server_status", "Servers in this state.", servers.GroupBy(line => line.Of("pxname")).SelectMany(
-                backend =>
-                    States.Select(state =>
-                        new Sample(backend.Count(line => StateOf(line) == state), ("proxy", backend.Key), ("state", state)))));
+                servers.Where(row => row.Line.Of("check_status").Length > 0).Select(
+                    row => new Sample(1, row.Labels, new LabelSet(("state", row.Line.Of("check_status"))))))
+            .Gauge("haproxy_backend_agg_server_status", "Servers in this state.", servers.GroupBy(row => row.Line.Of("pxname")).SelectMany(
+                backend => States.Select(state =>
+                    new Sample(backend.Count(row => row.State == state.Name), new LabelSet(("proxy", backend.Key)), state.Label))));
+    }
+
+    private static IEnumerable<Sample> ColumnSamples(Row[] rows, string column, double unit)
+    {
+        var index = HaproxyColumns.IndexOf(column);
+        foreach (var row in rows)
+        {
+            if (row.Line[index] is { Length: > 0 } value)
+                yield return new Sample(Number(value) * unit, row.Labels);
+        }
     }
 
     private static void Add(PrometheusText text, string name, string help, IEnumerable<Sample> samples) =>
@@ -97,8 +105,12 @@ internal static class HaproxyMetrics
         var status => status,
     };
 
-    private static (string Name, string Value)[] Labels(Line line) =>
-        line.Of("type") == "2" ? [("proxy", line.Of("pxname")), ("server", line.Of("svname"))] : [("proxy", line.Of("pxname"))];
+    private static LabelSet LabelsOf(Line line) => line.Of("type") == "2"
+        ? new LabelSet(("proxy", line.Of("pxname")), ("server", line.Of("svname")))
+        : new LabelSet(("proxy", line.Of("pxname")));
 
-    private static double Number(Line line, string column) => double.Parse(line.Of(column), CultureInfo.InvariantCulture);
+    // Most counters of a large backend are 0.
+    private static double Number(string value) => value == "0" ? 0 : double.Parse(value, CultureInfo.InvariantCulture);
+
+    private sealed record Row(Line Line, LabelSet Labels, string State);
 }

@@ -11,15 +11,14 @@ namespace HaActors.Host.Admin.Commands.Metrics;
 /// </summary>
 internal static class NodeMetrics
 {
-    /// <summary>All metrics in Prometheus' text format.</summary>
+    /// <summary>Reads all tables and adds their metrics to the text.</summary>
     /// <exception cref="Akka.Actor.AskTimeoutException">The node did not reply in time.</exception>
-    public static async Task<string> TextAsync(NodeConsole node)
+    public static async Task AddAsync(PrometheusText text, NodeConsole node)
     {
-        var text = new PrometheusText();
         var vips = await node.Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance);
         var nodes = (await node.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
         var servers = (await node.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows;
-        var traffic = (await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows;
+        var traffic = (await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows;
         var problems = (await node.Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows;
         StatusMetrics.Add(text, StatusSummary.Of(vips.Rows, nodes, servers, traffic, problems), problems);
         Add(text, vips);
@@ -40,7 +39,6 @@ internal static class NodeMetrics
                 new Sample(row.Refused, ("frontend", row.Frontend), ("limit", row.Limit))));
         TrafficMetrics.Add(text, traffic);
         HaproxyMetrics.Add(text, (await node.Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance)).Lines);
-        return text.ToString();
     }
 
     private static long SecondsOf(string time) => DateTimeOffset.Parse(time, CultureInfo.InvariantCulture).ToUnixTimeSeconds();
@@ -110,6 +108,7 @@ internal static class NodeMetrics
 
     private static void Add(PrometheusText text, ImmutableArray<AdminMessages.ServerRow> servers)
     {
+        var labels = servers.Select(row => new LabelSet(("backend", row.Backend), ("server", row.Server))).ToArray();
         text.Gauge(
             "haactors_server_up",
             "1 if health checks allow new sessions to the server.",
@@ -123,6 +122,6 @@ internal static class NodeMetrics
             .Counter("haactors_server_sessions_total", "Total sessions, summed over all nodes.", Each(row => row.Total));
 
         IEnumerable<Sample> Each(Func<AdminMessages.ServerRow, double> value) =>
-            servers.Select(row => new Sample(value(row), ("backend", row.Backend), ("server", row.Server)));
+            servers.Select((row, i) => new Sample(value(row), labels[i]));
     }
 }

@@ -1,14 +1,24 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 
 namespace HaActors.Host.Admin.Commands.Metrics;
 
-/// <summary>Writes metrics in the Prometheus text format 0.0.4: one line per sample, grouped under the metric's HELP line.</summary>
+/// <summary>
+/// Writes metrics in the Prometheus text format 0.0.4: one line per sample, grouped under the metric's HELP line. The text for thousands of
+/// servers has many megabytes, so it is never held as a whole: samples are enumerated while they are written, and must not change.
+/// </summary>
 internal sealed class PrometheusText
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
-    private readonly StringBuilder _text = new();
+    private const int ChunkSize = 32 * 1024;
+    private const int MaxNumberLength = 32;
+
+    // A double with more digits is formatted with an exponent.
+    private const double MaxPlainInteger = 1e15;
+
+    private readonly List<Metric> _metrics = [];
 
     /// <summary>A value that goes up and down.</summary>
     /// <param name="help">One sentence that describes the metric and its unit.</param>
@@ -20,58 +30,112 @@ internal sealed class PrometheusText
 
     /// <summary>Counts by upper bounds, with their sum.</summary>
     /// <inheritdoc cref="Gauge"/>
-    public PrometheusText Histogram(string name, string help, IEnumerable<Distribution> distributions)
-    {
-        distributions = [.. distributions];
-        if (distributions.Any())
-            _text.Append($"# HELP {name} {help}\n# TYPE {name} histogram\n");
-        foreach (var (bounds, counts, sum, labels) in distributions)
-        {
-            long below = 0;
-            for (var i = 0; i <= bounds.Count; i++)
-            {
-                below += i < counts.Count ? counts[i] : 0;
-                var bound = i == bounds.Count ? "+Inf" : bounds[i].ToString(CultureInfo.InvariantCulture);
-                Add($"{name}_bucket", new Sample(below, [.. labels, ("le", bound)]));
-            }
+    public PrometheusText Histogram(string name, string help, IEnumerable<Distribution> distributions) =>
+        Add(name, "histogram", help, distributions.SelectMany(SamplesOf));
 
-            Add($"{name}_sum", new Sample(sum, labels));
-            Add($"{name}_count", new Sample(below, labels));
+    /// <summary>Returns the text as UTF-8, in chunks of whole lines. Each chunk is valid until the next one is requested.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Chunks()
+    {
+        var buffer = new ArrayBufferWriter<byte>(2 * ChunkSize);
+        foreach (var (name, type, help, samples) in _metrics)
+        {
+            var (encodedName, hasHeader) = (Encoding.UTF8.GetBytes(name), false);
+            foreach (var sample in samples)
+            {
+                if (!hasHeader)
+                    buffer.Write(Encoding.UTF8.GetBytes($"# HELP {name} {help}\n# TYPE {name} {type}\n"));
+                hasHeader = true;
+                WriteLine(buffer, encodedName, sample);
+                if (buffer.WrittenCount < ChunkSize)
+                    continue;
+                yield return buffer.WrittenMemory;
+                buffer.ResetWrittenCount();
+            }
         }
 
-        return this;
+        yield return buffer.WrittenMemory;
     }
 
-    public override string ToString() => _text.ToString();
+    public override string ToString() => string.Concat(Chunks().Select(chunk => Encoding.UTF8.GetString(chunk.Span)));
+
+    private static IEnumerable<Sample> SamplesOf(Distribution distribution)
+    {
+        var (bounds, counts, labels) = (distribution.Bounds, distribution.Counts, new LabelSet(distribution.Labels));
+        long below = 0;
+        for (var i = 0; i <= bounds.Count; i++)
+        {
+            below += i < counts.Count ? counts[i] : 0;
+            var bound = i == bounds.Count ? "+Inf" : bounds[i].ToString(CultureInfo.InvariantCulture);
+            yield return new Sample(below, labels, new LabelSet(("le", bound))) { Suffix = "_bucket" };
+        }
+
+        yield return new Sample(distribution.Sum, labels) { Suffix = "_sum" };
+        yield return new Sample(below, labels) { Suffix = "_count" };
+    }
+
+    private static void WriteLine(ArrayBufferWriter<byte> buffer, byte[] name, in Sample sample)
+    {
+        const int punctuation = 5;      // two braces, a comma, a space and the line feed
+        var labels = sample.Labels.Text;
+        var more = sample.MoreLabels.Text;
+        var line = buffer.GetSpan(name.Length + sample.Suffix.Length + labels.Length + more.Length + MaxNumberLength + punctuation);
+        var length = Copy(name, line);
+        length += Encoding.ASCII.GetBytes(sample.Suffix, line[length..]);
+        if (labels.Length + more.Length > 0)
+        {
+            line[length++] = (byte)'{';
+            length += Copy(labels, line[length..]);
+            if (labels.Length > 0 && more.Length > 0)
+                line[length++] = (byte)',';
+            length += Copy(more, line[length..]);
+            line[length++] = (byte)'}';
+        }
+
+        line[length++] = (byte)' ';
+        length += Format(sample.Value, line[length..]);
+        line[length++] = (byte)'\n';
+        buffer.Advance(length);
+    }
+
+    private static int Copy(ReadOnlySpan<byte> text, Span<byte> destination)
+    {
+        text.CopyTo(destination);
+        return text.Length;
+    }
+
+    // Most values are integers, which are several times cheaper to format as such.
+    private static int Format(double value, Span<byte> destination)
+    {
+        int length;
+        _ = double.IsInteger(value) && Math.Abs(value) < MaxPlainInteger
+            ? ((long)value).TryFormat(destination, out length, provider: CultureInfo.InvariantCulture)
+            : value.TryFormat(destination, out length, provider: CultureInfo.InvariantCulture);
+        return length;
+    }
 
     private PrometheusText Add(string name, string type, string help, IEnumerable<Sample> samples)
     {
-        samples = [.. samples];
-        if (!samples.Any())
-            return this;
-        _text.Append($"# HELP {name} {help}\n# TYPE {name} {type}\n");
-        foreach (var sample in samples)
-            Add(name, sample);
-
+        _metrics.Add(new Metric(name, type, help, samples));
         return this;
     }
 
-    private void Add(string name, Sample sample)
-    {
-        var list = string.Join(',', sample.Labels.Select(label => $"{label.Name}=\"{Escaped(label.Value)}\""));
-        _text.Append(CultureInfo.InvariantCulture, $"{name}{(list.Length > 0 ? $"{{{list}}}" : "")} {sample.Value}\n");
-    }
-
-    private static string Escaped(string label) =>
-        label.Replace("\\", "\\\\", StringComparison.Ordinal)
-            .Replace("\"", "\\\"", StringComparison.Ordinal)
-            .Replace("\n", "\\n", StringComparison.Ordinal);
-
     /// <summary>One value of a metric, with its labels.</summary>
-    public sealed record Sample(double Value, params (string Name, string Value)[] Labels);
+    /// <param name="MoreLabels">Follow <paramref name="Labels"/>, so that samples can share both sets.</param>
+    public readonly record struct Sample(double Value, LabelSet Labels, LabelSet MoreLabels = default)
+    {
+        public Sample(double value, params ReadOnlySpan<(string Name, string Value)> labels)
+            : this(value, new LabelSet(labels))
+        {
+        }
+
+        /// <summary>Appended to the metric's name, for the parts of a histogram.</summary>
+        public string Suffix { get; init; } = "";
+    }
 
     /// <summary>Non-cumulative bucket counts of a histogram.</summary>
     /// <param name="Counts">One count per bound, plus one for overflow. Missing counts are 0.</param>
     public sealed record Distribution(
         IReadOnlyList<double> Bounds, IReadOnlyList<long> Counts, double Sum, params (string Name, string Value)[] Labels);
+
+    private sealed record Metric(string Name, string Type, string Help, IEnumerable<Sample> Samples);
 }
