@@ -32,7 +32,8 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
 
         foreach (var each in _watched)
         {
-            var version = (VersionOf(each.Configured.ChainFile), VersionOf(each.Configured.KeyFile));
+            var chain = VersionOf(each.Configured.ChainFile);
+            var version = (chain, each.Configured.KeyFile == each.Configured.ChainFile ? chain : VersionOf(each.Configured.KeyFile));
             if (version != each.Version)
                 (each.Version, each.IsLoaded) = (version, false);
             else if (!each.IsLoaded)
@@ -63,6 +64,13 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     {
         watched.IsLoaded = true;
         var file = watched.Configured.ChainFile;
+        // Every file gets here after a start or reload, and few have changed since the configuration was read.
+        if (CertificateFiles.IsCurrent(watched.Current))
+        {
+            problems.Clear(ProblemKind, file);
+            return;
+        }
+
         if (CertificateFiles.Reload(watched.Configured, out var reason) is not { } loaded)
         {
             var text = $"Cannot load the changed certificate {reason}. The previous certificate stays in use.";

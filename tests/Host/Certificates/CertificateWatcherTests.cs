@@ -70,6 +70,23 @@ public sealed class CertificateWatcherTests : IDisposable
         Assert.Empty(_problems.Current);
     }
 
+    [Theory]
+    [InlineData("1.chain")]
+    [InlineData("1.private")]
+    public void Damaged_file_is_reported_until_its_content_is_restored(string name)
+    {
+        var settings = Read().Settings!.Services;
+        var file = Path.Combine(_ca.Folder, name);
+        var content = File.ReadAllText(file);
+        File.WriteAllText(file, "damaged");
+        Poll(settings);
+        Assert.Single(_problems.Current);
+
+        File.WriteAllText(file, content);
+        Poll(settings);
+        Assert.Empty(_problems.Current);
+    }
+
     [Fact]
     public void Renewal_is_a_change_for_a_reload_but_no_difference_between_nodes()
     {

@@ -94,6 +94,14 @@ internal static class CertificateFiles
         return error is null ? loaded : null;
     }
 
+    /// <summary>Whether a certificate's files still have the content that was loaded. Much cheaper than <see cref="Reload"/>.</summary>
+    public static bool IsCurrent(TlsCertificate certificate)
+    {
+        return certificate.Pem is { } pem && TextOf(certificate.ChainFile) == pem.Chain && TextOf(certificate.KeyFile) == pem.Key;
+
+        static string? TextOf(string file) => PemFile.Text(new ConfigReadContext(), new ConfigScalar("", "", file));
+    }
+
     private static string? CertbotChainIn(string folder) =>
         Path.Combine(folder, CertbotChain) is var chain && File.Exists(chain) && File.Exists(Path.Combine(folder, CertbotKey))
             ? chain

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Host.Config.Syntax;
@@ -48,17 +49,26 @@ internal static class PemFile
     /// <summary>The text of a file; null after an error.</summary>
     public static string? Text(ConfigReadContext reading, ConfigScalar file)
     {
+        // Rented, because a site may have thousands of files, and each new buffer of this size would go to the large object heap.
+        var text = ArrayPool<char>.Shared.Rent(MaxFileSize);
+        var length = MaxFileSize;
         try
         {
-            var text = new char[MaxFileSize];
             using var reader = File.OpenText(file.Text);
             reading.RecordRead(file);
-            return new string(text, 0, reader.ReadBlock(text));
+            length = reader.ReadBlock(text, 0, MaxFileSize);
+            return new string(text, 0, length);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             reading.Fail(file, $"must be a readable file: {e.Message}");
             return null;
+        }
+        finally
+        {
+            // The text may be a private key.
+            text.AsSpan(0, length).Clear();
+            ArrayPool<char>.Shared.Return(text);
         }
     }
 }
