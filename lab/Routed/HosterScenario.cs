@@ -91,17 +91,17 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         CheckNoLoss(reporter, lifetime: null, () =>
         {
             site.Move(reporter, site.After(owner));
-            reporter.Require(Patience, "the new owner claims the address", () => !api.IsIdle);
+            reporter.Require(MaxWait, "the new owner claims the address", () => !api.IsIdle);
             site.Move(reporter, owner);
             site.AwaitService(reporter);
             Thread.Sleep(RoundTrip);
             finish.SetResult();
-            reporter.Require(Patience, "the late claim takes the route", () => site.NextHop != owner);
+            reporter.Require(MaxWait, "the late claim takes the route", () => site.NextHop != owner);
             reporter.Check(LabSite.Fetch(Vip) is not null && site.NextHop != owner, "a client is served before the route returns");
             site.AwaitService(reporter);
         });
         api.Delay = delay;
-        reporter.Await(Patience, "no address is left on lo", () => !site.Nodes.Any(IsOnLoopback));
+        reporter.Await(MaxWait, "no address is left on lo", () => !site.Nodes.Any(IsOnLoopback));
         owner.Pbm("vip", "release", "-vip", "web");
     }
 
@@ -162,7 +162,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
     /// <param name="killed">A node that may still have the address but does not count as its owner.</param>
     private void AwaitAgreement(LabNode? killed = null)
     {
-        var took = reporter.Require(Patience, "route and owner agree", () =>
+        var took = reporter.Require(MaxWait, "route and owner agree", () =>
             api.IsIdle && site.Owner is { } node && node != killed && site.NextHop == node);
         reporter.RecordMeasurement($"agreement after {took.TotalSeconds:0.0} s");
         if (!isShort)
