@@ -14,15 +14,16 @@ using HaActors.Lab.Network;
 
 var programs = Path.GetFullPath(Path.Combine("artifacts", "bin"));
 
-// serve-proxy is an internal command that the benchmark runs as the contender's process, so the usage text omits it.
 try
 {
-    if (args is ["proxy" or "failover" or "capacity" or "idle" or "site" or "pool" or "health", ..])
+    if (args is ["proxy" or "first-minute" or "failover" or "capacity" or "idle" or "site" or "pool" or "health", ..])
         Machine.WaitUntilIdle();
     switch (args)
     {
         case ["proxy", .. string[] options]:
-            return new ProxyBench(ProxyBenchOptions.Parse(options)).Run();
+            return new ProxyBench(programs, ProxyBenchOptions.Parse(options)).Run();
+        case ["first-minute"]:
+            return FirstMinuteBench.Run(programs);
         case ["failover", .. string[] options]:
             return FailoverBench.Parse(programs, options).Run();
         case ["idle", "--from", var commit]:
@@ -45,15 +46,13 @@ try
             return PlacementBench.Run();
         case ["health", .. string[] options]:
             return new HealthBench(programs, HealthBenchOptions.Parse(options)).Execute();
-        case ["serve-proxy", .. string[] services]:
-            ServeProxy.Run(services);
-            return 0;
         default:
             Console.Error.WriteLine("""
                 usage: bench NAME [OPTION...]
                   proxy [SCENARIO...] [--rounds N] [--seconds N]
-                                                     the data plane vs. HAProxy: CPU time, rates, latencies, memory; SCENARIO filters by a part
-                                                     of the name (tcp, http, tls, bulk, "2 cores", idle, steady)
+                                                     a node vs. HAProxy, nginx and a bare relay: CPU time, latencies, memory; SCENARIO filters by
+                                                     a part of the name (tcp, http, h2, tls, site, idle) or adds one ("2 cores", limit, steady)
+                  first-minute                       CPU time and latency of a node under load, from the moment that it listens
                   failover [--trials N] [--only TEXT]  the outage when an owner fails or returns, vs. keepalived and ucarp: ten
                                                      trials, or N; TEXT filters by fault or contender; status 1 if a target is missed
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target

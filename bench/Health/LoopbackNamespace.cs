@@ -7,21 +7,22 @@ internal sealed class LoopbackNamespace : IDisposable
 {
     public const string Address = "10.77.9.1";
 
-    private const string Name = "habench-health";
+    private readonly string _name;
 
     /// <summary>
     /// Creates the namespace and moves the calling thread into it, along with everything that the thread later opens or starts.
     /// </summary>
-    public LoopbackNamespace()
+    public LoopbackNamespace(string name = "habench-health")
     {
+        _name = name;
         if (!Environment.IsPrivilegedProcess)
             throw new BenchException("it runs in a network namespace: run it as root");
-        Shell.Try("ip", "netns", "del", Name);
-        Shell.Run("ip", "netns", "add", Name);
-        Shell.Run("ip", "-n", Name, "link", "set", "lo", "up");
-        Shell.Run("ip", "-n", Name, "addr", "add", $"{Address}/24", "dev", "lo");
-        LabNative.EnterNamespace(Name);
+        Shell.Try("ip", "netns", "del", _name);
+        Shell.Run("ip", "netns", "add", _name);
+        Shell.Run("ip", "-n", _name, "link", "set", "lo", "up");
+        Shell.Run("ip", "-n", _name, "addr", "add", $"{Address}/24", "dev", "lo");
+        LabNative.EnterNamespace(_name);
     }
 
-    public void Dispose() => Shell.Try("ip", "netns", "del", Name);
+    public void Dispose() => Shell.Try("ip", "netns", "del", _name);
 }

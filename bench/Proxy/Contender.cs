@@ -1,174 +1,91 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>A running proxy: its process and where it listens. Both contenders log every session and request to syslog by UDP, have the
-/// same timeouts and the same limits on connections.</summary>
+/// <summary>A running proxy, pinned to the first processors. The clients and servers use the others.</summary>
 internal sealed class Contender : IDisposable
 {
-    private const string Ours = "haactors";
+    public const string Ours = "haactors", HaProxyName = "haproxy", NginxName = "nginx", RelayName = "relay";
 
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(10);
+    // The name of the runtime's background compiler, cut to the kernel's 15 characters.
+    private const string CompilerThread = ".NET Tiered Com";
+
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+
+    // Below the ephemeral ports. Each contender takes the next hundred.
+    private static int _nextPort = 10_000;
 
     private readonly Process _process;
-    private readonly BlockingCollection<string> _output = [];
+    private readonly int _firstPort;
+    private readonly Service[] _services;
+    private string _output = "";
 
-    /// <param name="listeners">The listening endpoints.</param>
-    private Contender(string name, ContenderListeners listeners, Process process)
+    private Contender(string name, int firstPort, int cores, Service[] services, params string[] command)
     {
-        Name = name;
-        Listeners = listeners;
-        _process = process;
+        (Name, _firstPort, _services) = (name, firstPort, services);
+        _process = Tools.StartOn($"0-{cores - 1}", command);
         // A full pipe would block the process.
-        process.OutputDataReceived += (_, line) => _output.Add(line.Data ?? "");
-        process.ErrorDataReceived += (_, line) => Errors += line.Data + "\n";
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        _process.OutputDataReceived += (_, line) => _output += line.Data + "\n";
+        _process.ErrorDataReceived += (_, line) => _output += line.Data + "\n";
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+        AwaitListening();
     }
 
     public string Name { get; }
 
-    public ContenderListeners Listeners { get; }
-
-    public int Pid => _process.Id;
-
-    private string Errors { get; set; } = "";
-
-    /// <summary>Starts the HaActors data plane.</summary>
-    /// <param name="cores">The number of event loops. A single loop is pinned to the first CPU.</param>
-    public static Contender HaActors(Endpoints endpoints, Certificate certificate, int cores = 1)
+    /// <summary>Starts a complete node. It has one event loop for each of its cores.</summary>
+    public static Contender HaActors(Workspace workspace, int cores = 1)
     {
-        var listeners = ContenderListeners.Choose();
-        var self = Path.Combine(AppContext.BaseDirectory, "bench.dll");
-        var dotnet = Environment.ProcessPath!;
-        string[] run = Path.GetFileNameWithoutExtension(dotnet) == "dotnet" ? [dotnet, self] : [dotnet];
-        var http = string.Join(',', (object[])endpoints.Http);
-        return Start(
-            Ours, listeners, cores,
-            [
-                .. run, "serve-proxy", $"{cores}", $"{endpoints.Syslog}", certificate.File,
-                "tcp", $"{listeners.Small}", string.Join(',', (object[])endpoints.Small),
-                "tcp", $"{listeners.Bulk}", $"{endpoints.Bulk}",
-                "http", $"{listeners.Http}", http,
-                "http-close", $"{listeners.HttpClose}", http,
-                "https", $"{listeners.Https}", http,
-                "http-limited", $"{listeners.Limited}", http,
-            ]);
+        var port = _nextPort += 100;
+        var file = workspace.Write("node.conf", new ContenderConfigs(workspace, port, cores).HaActors);
+        return new Contender(Ours, port, cores, Enum.GetValues<Service>(), workspace.Node, "node", "--config", file);
     }
 
-    /// <summary>HAProxy.</summary>
-    /// <param name="cores">Threads.</param>
-    public static Contender HaProxy(Endpoints endpoints, Certificate certificate, string folder, int cores = 1)
+    public static Contender HaProxy(Workspace workspace, int cores = 1)
     {
-        var listeners = ContenderListeners.Choose();
-        var file = Path.Combine(folder, $"haproxy-contender-{cores}.cfg");
-        var http = Servers(endpoints.Http);
-        File.WriteAllText(file, $"""
-            global
-                nbthread {cores}
-                maxconn {Tools.MaxConnections() / 2}
-                maxpipes 100
-                log {endpoints.Syslog} local0
-                ssl-default-bind-options ssl-min-ver TLSv1.2
-            defaults
-                mode tcp
-                log global
-                balance roundrobin
-                timeout connect 5s
-                timeout client 120s
-                timeout server 120s
-                timeout http-request 10s
-                timeout http-keep-alive 120s
-            listen small
-                bind {listeners.Small}
-                option tcplog
-            {Servers(endpoints.Small)}
-            listen bulk
-                bind {listeners.Bulk}
-                option tcplog
-                option splice-auto
-                server s1 {endpoints.Bulk}
-            listen http
-                bind {listeners.Http}
-                mode http
-                option httplog
-                http-reuse always
-                option forwardfor
-                option splice-auto
-            {http}
-            listen http-close
-                bind {listeners.HttpClose}
-                mode http
-                option httplog
-                option http-server-close
-                option forwardfor
-                option splice-auto
-            {http}
-            listen https
-                bind {listeners.Https} ssl crt {certificate.File}
-                mode http
-                option httplog
-                http-reuse always
-                option forwardfor
-            {http}
-            listen limited
-                bind {listeners.Limited}
-                mode http
-                option httplog
-                http-reuse always
-                option forwardfor
-                option splice-auto
-                stick-table type ip size 64k expire 10s store http_req_rate(10s)
-                http-request track-sc0 src
-                http-request deny deny_status 429 if {"{"} sc_http_req_rate(0) gt {ServeProxy.UnreachableLimit} {"}"}
-            {http}
-
-            """);
-        return Start("haproxy", listeners, cores, ["haproxy", "-db", "-f", file]);
+        var port = _nextPort += 100;
+        var file = workspace.Write("haproxy.cfg", new ContenderConfigs(workspace, port, cores).HaProxy);
+        return new Contender(
+            HaProxyName, port, cores, Enum.GetValues<Service>(), "sh", "-c", "exec haproxy -db -f \"$0\" >>\"$0.log\"", file);
     }
 
-    /// <summary>Waits until it accepts connections.</summary>
-    public Contender AwaitListening()
+    public static Contender Nginx(Workspace workspace)
     {
-        var waited = Stopwatch.StartNew();
-        foreach (var endpoint in Listeners.All)
-        {
-            while (!Accepts(endpoint))
-            {
-                if (_process.HasExited || waited.Elapsed > StartTimeout)
-                    throw new BenchException($"{Name} does not listen: {Errors.Trim()}");
-                Thread.Sleep(20);
-            }
-        }
-
-        return this;
+        var port = _nextPort += 100;
+        var file = workspace.Write("nginx.conf", new ContenderConfigs(workspace, port, 1).Nginx);
+        Service[] services = [.. Enum.GetValues<Service>().Where(service => service != Service.Limited)];
+        return new Contender(NginxName, port, 1, services, "nginx", "-p", workspace.Folder, "-c", file);
     }
+
+    /// <summary>Starts Programs/relay.c. Its one port serves both modes, because it does not parse HTTP.</summary>
+    public static Contender Relay(Workspace workspace)
+    {
+        var (port, server) = (_nextPort += 100, Endpoints.Web[0]);
+        return new Contender(RelayName, port, 1, [Service.Tcp], workspace.Relay, $"{port}", $"{server.Address}", $"{server.Port}");
+    }
+
+    public IPEndPoint EndpointOf(Service service) => new(IPAddress.Loopback, _firstPort + (Name == RelayName ? 0 : (int)service));
 
     /// <summary>Resident memory in bytes: proc_pid_status(5), VmRSS.</summary>
     public long Memory()
     {
-        var line = File.ReadLines($"/proc/{Pid}/status").First(each => each.StartsWith("VmRSS:", StringComparison.Ordinal));
-        return long.Parse(
-            line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], System.Globalization.CultureInfo.InvariantCulture) * 1024;
+        var line = File.ReadLines($"/proc/{_process.Id}/status").First(each => each.StartsWith("VmRSS:", StringComparison.Ordinal));
+        return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
     }
 
-    /// <summary>Returns the garbage collections of the HaActors contender so far, by generation.</summary>
-    public int[] Collections() => QueryRuntimeStats()[..^1];
-
-    /// <summary>Returns the number of methods JIT-compiled so far; 0 for HAProxy.</summary>
-    public long CompiledMethodCount() => Name == Ours ? QueryRuntimeStats()[^1] : 0;
-
-    private int[] QueryRuntimeStats()
+    /// <summary>Starts to measure CPU time. The result returns the time since then: of all threads, and of the JIT compiler's.</summary>
+    public Func<(TimeSpan All, TimeSpan Compiler)> StartCpuClock()
     {
-        _process.StandardInput.Write('g');
-        _process.StandardInput.Flush();
-        if (!_output.TryTake(out var line, ReplyTimeout))
-            throw new BenchException($"{Name} does not answer");
-        return [.. line.Split(' ').Select(number => int.Parse(number, System.Globalization.CultureInfo.InvariantCulture))];
+        var before = Threads().ToDictionary(thread => thread.Folder, thread => thread.Cpu);
+        return () => Threads().Aggregate((All: TimeSpan.Zero, Compiler: TimeSpan.Zero), (sum, thread) =>
+        {
+            var used = thread.Cpu - before.GetValueOrDefault(thread.Folder);
+            return (sum.All + used, thread.Name == CompilerThread ? sum.Compiler + used : sum.Compiler);
+        });
     }
 
     public void Dispose()
@@ -177,13 +94,40 @@ internal sealed class Contender : IDisposable
         _process.Dispose();
     }
 
-    private static string Servers(IPEndPoint[] servers) =>
-        string.Join('\n', servers.Select((server, i) => $"    server s{i + 1} {server}"));
+    // schedstat counts nanoseconds. The 10 ms ticks of stat are too coarse for a second at partial load.
+    private List<(string Folder, string Name, TimeSpan Cpu)> Threads()
+    {
+        var threads = new List<(string, string, TimeSpan)>();
+        foreach (var folder in Directory.GetDirectories($"/proc/{_process.Id}/task"))
+        {
+            try
+            {
+                var nanoseconds = long.Parse(File.ReadAllText($"{folder}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture);
+                threads.Add((folder, File.ReadAllText($"{folder}/comm").TrimEnd(), TimeSpan.FromMicroseconds(nanoseconds / 1000)));
+            }
+            catch (IOException)
+            {
+                // The thread has ended, which it does only after being idle for seconds.
+            }
+        }
 
-    private static Contender Start(string name, ContenderListeners listeners, int cores, string[] command) =>
-        new(name, listeners, Environment.ProcessorCount > 1
-            ? Tools.StartOn(cores == 1 ? "0" : $"0-{cores - 1}", command)
-            : Tools.Start(command[0], command[1..]));
+        return threads;
+    }
+
+    private void AwaitListening()
+    {
+        var waited = Stopwatch.StartNew();
+        while (!_services.All(service => Accepts(EndpointOf(service))))
+        {
+            if (_process.HasExited || waited.Elapsed > StartTimeout)
+            {
+                Tools.Stop(_process);
+                throw new BenchException($"{Name} does not listen: {_output.Trim()}");
+            }
+
+            Thread.Sleep(20);
+        }
+    }
 
     private static bool Accepts(IPEndPoint endpoint)
     {

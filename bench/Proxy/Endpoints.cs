@@ -3,40 +3,45 @@ using System.Net.Sockets;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>The benchmark's endpoints, all on loopback.</summary>
-/// <param name="Small">
-/// The servers for small requests: one program on several addresses, because the port range limits the connections between two addresses.
-/// </param>
-/// <param name="Bulk">The server that sends an endless stream.</param>
-/// <param name="Http">The file servers, likewise one program on several addresses.</param>
-/// <param name="Syslog">The log target. It is never read, and a full socket drops messages at the same cost for both contenders.</param>
-internal sealed record Endpoints(IPEndPoint[] Small, IPEndPoint Bulk, IPEndPoint[] Http, IPEndPoint Syslog)
+/// <summary>The frontends of a contender. Each listens on the contender's first port plus its number.</summary>
+internal enum Service
 {
-    private const int SmallServers = 8;
+    /// <summary>Mode tcp, to the web servers.</summary>
+    Tcp,
 
-    public static Endpoints Choose() => new(Addresses(FreePort()), FreeLocal(), Addresses(FreePort()), FreeLocal());
+    /// <summary>Mode tcp, to the server that sends an endless stream.</summary>
+    Bulk,
 
-    public static IPEndPoint FreeLocal() => new(IPAddress.Loopback, FreePort());
+    Http,
 
-    private static IPEndPoint[] Addresses(int port) =>
-        [.. Enumerable.Range(2, SmallServers).Select(host => new IPEndPoint(new IPAddress(new byte[] { 127, 0, 0, (byte)host }), port))];
+    /// <summary>HTTP/2 without TLS.</summary>
+    Http2,
 
-    private static int FreePort()
+    /// <summary>Closes the server connection after each response.</summary>
+    HttpClose,
+
+    Https,
+
+    /// <summary>Has a per-client limit that no load reaches.</summary>
+    Limited,
+
+    /// <summary>TLS, HTTP/2, ten rules, a sticky cookie and an access log.</summary>
+    Site,
+}
+
+/// <summary>The benchmark's servers. The ports are fixed, because the benchmark has its own network namespace.</summary>
+internal static class Endpoints
+{
+    /// <summary>One web server on several addresses, because the port range limits the connections between two addresses.</summary>
+    public static IPEndPoint[] Web { get; } = [.. Enumerable.Range(2, 8).Select(host => IPEndPoint.Parse($"127.0.0.{host}:8000"))];
+
+    /// <summary>The server that sends an endless stream.</summary>
+    public static IPEndPoint Bulk { get; } = new(IPAddress.Loopback, 8001);
+
+    public static IPEndPoint FreeLocal()
     {
         using var probe = new TcpListener(IPAddress.Any, 0);
         probe.Start();
-        return ((IPEndPoint)probe.LocalEndpoint).Port;
+        return new IPEndPoint(IPAddress.Loopback, ((IPEndPoint)probe.LocalEndpoint).Port);
     }
-}
-
-/// <summary>The listening endpoints of a contender.</summary>
-internal sealed record ContenderListeners(
-    IPEndPoint Small, IPEndPoint Bulk, IPEndPoint Http, IPEndPoint HttpClose, IPEndPoint Https, IPEndPoint Limited)
-{
-    public IPEndPoint[] All => [Small, Bulk, Http, HttpClose, Https, Limited];
-
-    public static ContenderListeners Choose() =>
-        new(
-            Endpoints.FreeLocal(), Endpoints.FreeLocal(), Endpoints.FreeLocal(), Endpoints.FreeLocal(), Endpoints.FreeLocal(),
-            Endpoints.FreeLocal());
 }

@@ -31,7 +31,7 @@ internal static class IdleConnections
     private const int Spare = 200;
 
     /// <summary>
-    /// As many connections as the descriptor limit allows. In mode tcp each uses two proxy sockets, and both proxies assume the same in
+    /// As many connections as the descriptor limit allows. In mode tcp each uses two proxy sockets, and the proxies assume the same in
     /// mode http. HaActors also reserves some descriptors.
     /// </summary>
     public static int Count => Math.Min(Wanted, (Tools.MaxConnections() / 3) - Spare);
@@ -77,6 +77,7 @@ internal static class IdleConnections
             }
         }
     }
+
     /// <summary>
     /// Waits for a response and returns false if the connection closes first. In HTTP/2 the proxy sends frames first, so only END_STREAM
     /// marks a response.

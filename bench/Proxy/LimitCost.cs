@@ -21,7 +21,8 @@ internal sealed record LimitCost(string Contender, IReadOnlyList<double> Unlimit
             // Compare consecutive runs, which share the same background load.
             double[] ratios = [.. Limited.Zip(Unlimited, (limited, unlimited) => limited / unlimited).Order()];
             var ratio = ProxyReport.Median(ratios);
-            var outcome = Contender != "haactors" ? "" : ratio <= Target ? $", met (at most {Target})" : $", missed (at most {Target})";
+            var outcome = Contender != Proxy.Contender.Ours ? ""
+                : ratio <= Target ? $", met (at most {Target})" : $", missed (at most {Target})";
             var (low, high) = (ratios[ratios.Length / 4], ratios[ratios.Length * 3 / 4]);
             return string.Create(
                 CultureInfo.InvariantCulture,
@@ -30,20 +31,17 @@ internal sealed record LimitCost(string Contender, IReadOnlyList<double> Unlimit
         }
     }
 
-    public static IReadOnlyList<LimitCost> Measure(Contender[] contenders, ProxyBenchOptions options, TimeSpan warmUp) =>
-        [.. contenders.Select(proxy => Measure(proxy, options, warmUp))];
-
-    private static LimitCost Measure(Contender proxy, ProxyBenchOptions options, TimeSpan warmUp)
+    public static LimitCost Measure(Load load, Contender proxy, ProxyBenchOptions options)
     {
-        var (unlimited, limited) = Scenario.Limit;
+        var (unlimited, limited) = (new Scenario("http without a limit", Service.Http), new Scenario(Name, Service.Limited));
         var costs = new Dictionary<Scenario, List<double>> { [unlimited] = [], [limited] = [] };
         foreach (var scenario in costs.Keys)
-            scenario.Measure(proxy, warmUp);
+            ProxyBench.WarmUp(load, scenario, proxy);
         for (var round = 0; round < options.Rounds; round++)
         {
             // Each goes first in every other round.
             foreach (var scenario in round % 2 == 0 ? [unlimited, limited] : new[] { limited, unlimited })
-                costs[scenario].Add(scenario.Measure(proxy, TimeSpan.FromSeconds(options.Seconds)).Cost);
+                costs[scenario].Add(load.Saturate(scenario, proxy, options.Seconds).Cost);
         }
 
         return new LimitCost(proxy.Name, costs[unlimited], costs[limited]);

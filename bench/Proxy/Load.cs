@@ -5,89 +5,100 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>The results of a run as the clients measured them.</summary>
-/// <param name="Requests">The number of completed requests.</param>
-/// <param name="Latencies">The 50th, 99th and 99.9th percentiles in microseconds; empty if not measured.</param>
-internal sealed record LoadResult(long Requests, double[] Latencies);
-
 /// <summary>
-/// The load generators: wrk for HTTP/1.1, h2load for HTTP/2, openssl for TLS resumption, and an in-process reader for bulk transfers.
+/// The load generators: wrk and h2load for saturation, Programs/client.c for fixed rates and TLS handshakes, and an in-process reader for
+/// bulk transfers. A failed request invalidates the run and throws <see cref="BenchException"/>.
 /// </summary>
-internal static partial class Load
+internal sealed partial class Load(Workspace workspace)
 {
     private const int Connections = 64;
     private const int StreamConnections = 16;
+    private const int HandshakeConnections = 16;
     private const int ReadBytes = 512 * 1024;
     private const int StallMilliseconds = 5000;
+    private const int BulkMegabytes = 1000;
 
-    // wrk does not print the 99.9th percentile by default.
-    private const string Script = """
-        done = function(summary, latency, requests)
-          local errors = summary.errors
-          io.write(string.format("result %d %d %.0f %.0f %.0f\n", summary.requests,
-            errors.connect + errors.read + errors.write + errors.status + errors.timeout,
-            latency:percentile(50), latency:percentile(99), latency:percentile(99.9)))
-        end
+    private static readonly double[] Percentiles = [0.5, 0.99, 0.999];
 
-        """;
-
-    private static readonly Lazy<string> ScriptFile = new(() =>
-    {
-        var file = Path.Combine(Path.GetTempPath(), $"haactors-bench-{Environment.ProcessId}.lua");
-        File.WriteAllText(file, Script);
-        AppDomain.CurrentDomain.ProcessExit += (_, _) => File.Delete(file);
-        return file;
-    });
+    /// <summary>The TLS parameters that Programs/client.c has negotiated, by contender.</summary>
+    public Dictionary<string, string> Negotiated { get; } = [];
 
     /// <summary>Sends requests as fast as responses arrive.</summary>
-    /// <param name="scheme">http or https.</param>
-    /// <param name="keepAlive">False to send Connection: close with each request.</param>
-    /// <exception cref="BenchException">Some requests failed, which invalidates the run.</exception>
-    public static LoadResult Requests(IPEndPoint target, TimeSpan duration, bool keepAlive, string path = "/", string scheme = "http")
+    public Run Saturate(Scenario scenario, Contender proxy, int seconds)
     {
-        string[] command =
-            ["wrk", "-t1", $"-c{Connections}", $"-d{duration.TotalSeconds:0}s", "-s", ScriptFile.Value, $"{scheme}://{target}{path}"];
-        if (!keepAlive)
-            command = [.. command, "-H", "Connection: close"];
-        var report = Run(command);
-        var result = ResultLine().Match(report);
-        if (!result.Success)
-            throw new BenchException($"wrk failed: {report}");
-        double[] numbers = [.. result.Groups.Values.Skip(1).Select(group => double.Parse(group.Value, CultureInfo.InvariantCulture))];
-        if (numbers[1] > 0)
-            throw new BenchException($"wrk saw errors: {report}");
-        return new LoadResult((long)numbers[0], numbers[2..]);
+        if (scenario is { UsesTls: true, Reconnects: true })
+            return RunClient(scenario, proxy, seconds, 1, rate: 0).Single().Run with { Latencies = [] };
+        var (clock, started) = (proxy.StartCpuClock(), TimeProvider.System.GetTimestamp());
+        var target = proxy.EndpointOf(scenario.Service);
+        if (scenario.Service == Service.Bulk)
+        {
+            Read(target, BulkMegabytes * 1_000_000L);
+            var elapsed = TimeProvider.System.GetElapsedTime(started);
+            return new Run(clock().All.TotalMicroseconds / BulkMegabytes, BulkMegabytes / elapsed.TotalSeconds, []);
+        }
+
+        var url = $"{(scenario.UsesTls ? "https" : "http")}://{target}{scenario.Path}";
+        var requests = scenario.Streams > 0 ? RunH2load(scenario, url, seconds) : RunWrk(scenario, url, seconds);
+        return new Run(clock().All.TotalMicroseconds / requests, (double)requests / seconds, []);
     }
 
-    /// <summary>Sends cleartext HTTP/2 requests as fast as responses arrive.</summary>
-    /// <param name="streams">The concurrent streams per connection.</param>
-    public static LoadResult Streams(IPEndPoint target, TimeSpan duration, int streams, string path)
+    /// <summary>Runs Programs/client.c, and yields each interval with the CPU time of the JIT compiler in it.</summary>
+    /// <param name="seconds">The length of one interval.</param>
+    /// <param name="rate">Requests per second; 0 for as many as possible.</param>
+    public IEnumerable<(Run Run, TimeSpan Compiler)> RunClient(Scenario scenario, Contender proxy, int seconds, int intervals, int rate)
     {
-        var report =
-            Run("h2load", "-t1", $"-c{StreamConnections}", $"-m{streams}", $"-D{duration.TotalSeconds:0}", $"http://{target}{path}");
-        var requests = StreamsLine().Match(report);
-        if (!requests.Success || requests.Groups[2].Value != "0")
-            throw new BenchException($"h2load saw errors: {report}");
-        return new LoadResult(long.Parse(requests.Groups[1].Value, CultureInfo.InvariantCulture), []);
+        (string Flag, bool IsSet)[] flags =
+            [("-t", scenario.UsesTls), ("-2", scenario.Streams > 0), ("-n", scenario.Reconnects), ("-s", scenario.Resumes)];
+        using var process = Origin.StartOnOtherCpus(
+        [
+            workspace.Client, $"-p{proxy.EndpointOf(scenario.Service).Port}", $"-u{scenario.Path}", $"-d{seconds}", $"-i{intervals}",
+            $"-r{rate}", $"-c{(scenario.Reconnects ? HandshakeConnections : Connections)}",
+            .. flags.Where(each => each.IsSet).Select(each => each.Flag), .. HeaderArguments(scenario),
+        ]);
+        var parameters = ReadLine();
+        if (scenario.UsesTls)
+            Negotiated[proxy.Name] = parameters;
+        for (var (i, clock) = (0, proxy.StartCpuClock()); i < intervals; i++)
+        {
+            var line = ReadLine();
+            var (all, compiler) = clock();
+            clock = proxy.StartCpuClock();
+            double[] sorted = [.. line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(each => (double)Number(each)).Order()];
+            double[] latencies = [.. Percentiles.Select(share => sorted[(int)(share * sorted.Length)])];
+            yield return (new Run(all.TotalMicroseconds / sorted.Length, (double)sorted.Length / seconds, latencies), compiler);
+        }
+
+        process.WaitForExit();
+
+        string ReadLine() => process.StandardOutput.ReadLine()
+            ?? throw new BenchException($"{scenario.Name}, {proxy.Name}: {process.StandardError.ReadToEnd().Trim()}");
     }
 
-    /// <summary>Sends requests sequentially, each on a new connection that resumes the first TLS session.</summary>
-    public static LoadResult Resumed(IPEndPoint target, TimeSpan duration, string path)
+    private static long RunWrk(Scenario scenario, string url, int seconds)
     {
-        var report = Run("openssl", "s_time", "-connect", $"{target}", "-reuse", "-www", path, "-time", $"{duration.TotalSeconds:0}");
-        var connections = ConnectionsLine().Match(report);
-        if (!connections.Success)
-            throw new BenchException($"openssl s_time failed: {report}");
-        // openssl marks each connection with r if the session was resumed, and with * if not.
-        long full = report.Count(character => character == '*');
-        var resumed = long.Parse(connections.Groups[1].Value, CultureInfo.InvariantCulture);
-        if (full > resumed / 10)
-            throw new BenchException($"{target}: {full} of {resumed} sessions were not resumed");
-        return new LoadResult(resumed, []);
+        string[] close = scenario.Reconnects ? ["-H", "Connection: close"] : [];
+        var report = Output(["wrk", "-t1", $"-c{Connections}", $"-d{seconds}s", "--timeout=10s", .. close, url]);
+        // wrk prints these lines only if there are errors.
+        return WrkLine().Match(report) is { Success: true } match && !report.Contains("Socket errors") && !report.Contains("Non-2xx")
+            ? Number(match.Groups[1].Value)
+            : throw new BenchException($"wrk saw errors: {report}");
     }
+
+    private static long RunH2load(Scenario scenario, string url, int seconds)
+    {
+        var report = Output(
+            ["h2load", "-t1", $"-c{StreamConnections}", $"-m{scenario.Streams}", $"-D{seconds}", .. HeaderArguments(scenario), url]);
+        return H2loadLine().Match(report) is { Success: true } match
+            ? Number(match.Groups[1].Value)
+            : throw new BenchException($"h2load saw errors: {report}");
+    }
+
+    private static IEnumerable<string> HeaderArguments(Scenario scenario) => scenario.Headers.Select(header => $"-H{header}");
+
+    private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 
     /// <summary>Reads a number of bytes as fast as they come.</summary>
-    public static void Read(IPEndPoint target, long bytes)
+    private static void Read(IPEndPoint target, long bytes)
     {
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = StallMilliseconds };
         socket.Connect(target);
@@ -103,7 +114,7 @@ internal static partial class Load
         socket.LingerState = new LingerOption(enable: true, seconds: 0);
     }
 
-    private static string Run(params string[] command)
+    private static string Output(string[] command)
     {
         using var process = Origin.StartOnOtherCpus(command);
         var errors = process.StandardError.ReadToEndAsync();
@@ -112,12 +123,9 @@ internal static partial class Load
         return process.ExitCode == 0 ? report : throw new BenchException($"{command[0]} failed: {report}{errors.Result}");
     }
 
-    [GeneratedRegex(@"(\d+) succeeded, (\d+) failed")]
-    private static partial Regex StreamsLine();
+    [GeneratedRegex(@"([1-9]\d*) succeeded, 0 failed")]
+    private static partial Regex H2loadLine();
 
-    [GeneratedRegex(@"result (\d+) (\d+) (\d+) (\d+) (\d+)")]
-    private static partial Regex ResultLine();
-
-    [GeneratedRegex(@"(\d+) connections in \d+ real seconds")]
-    private static partial Regex ConnectionsLine();
+    [GeneratedRegex(@"([1-9]\d*) requests in ")]
+    private static partial Regex WrkLine();
 }

@@ -1,136 +1,113 @@
-using System.Globalization;
-
 namespace HaActors.Bench.Proxy;
 
 /// <summary>
-/// Compares the CPU time of the data plane with HAProxy's, in interleaved runs with the same servers and clients. Rates and latencies are
-/// less meaningful, because the clients and servers share the CPUs with the proxy.
+/// Compares a complete node with HAProxy, nginx and a bare relay, in interleaved runs with the same servers and clients. The CPU time is
+/// that of the whole process, including the kernel's work for it.
 /// </summary>
-internal sealed class ProxyBench(ProxyBenchOptions options)
+/// <param name="programs">The folder of the built <c>haactors</c>.</param>
+internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
 {
-    private const int MaxWarmUps = 6;
-    private const int MaxNewMethodsWhenWarm = 5;
+    // The fixed rate, as a share of the saturated rate of the faster of HAProxy and nginx.
+    private const double PartialLoad = 0.3;
 
-    // The runtime recompiles hot methods in two tiers, each at least 100 ms after they first run. On one loaded CPU this takes seconds and
-    // would distort the first rounds.
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(3);
+    // On one core, the runtime starts to recompile only after 5 s without a call of a new method.
+    private const int QuietWarmUpSeconds = 6, MaxWarmUpSeconds = 40;
+
+    private static readonly TimeSpan MaxCompilerTimeWhenWarm = TimeSpan.FromMilliseconds(10);
 
     public int Run()
     {
-        Tools.EnsureInstalled("haproxy", "haproxy");
-        Tools.EnsureInstalled("wrk", "wrk");
-        Tools.EnsureInstalled("h2load", "nghttp2-client");
-        Tools.EnsureInstalled("nginx", "nginx-light");
-        Tools.EnsureInstalled("openssl", "openssl");
-        Tools.EnsureInstalled("taskset", "util-linux");
-        var folder = Directory.CreateTempSubdirectory("haactors-bench-").FullName;
-        try
+        using var workspace = new Workspace(programs);
+        using var origin = new Origin(workspace.Folder);
+        var (load, report) = (new Load(workspace), new ProxyReport());
+        report.Notes.Add($"{workspace.Versions}; load average at the start: {ProxyReport.LoadAverage}");
+        var selected = Scenario.All.Where(each => options.IsSelected(each.Name, each.IsOptional));
+        foreach (var group in selected.GroupBy(each => each.Cores).Where(group => group.Key <= Environment.ProcessorCount))
         {
-            var endpoints = Endpoints.Choose();
-            var certificate = new Certificate(folder);
-            using var origin = new Origin(endpoints, folder);
-            var report = new ProxyReport();
-            foreach (var group in Scenario.All.Where(each => options.IsSelected(each.Name)).GroupBy(each => each.Cores))
+            using var haproxy = Contender.HaProxy(workspace, group.Key);
+            using var nginx = group.Key == 1 ? Contender.Nginx(workspace) : null;
+            using var relay = Contender.Relay(workspace);
+            using var ours = Contender.HaActors(workspace, group.Key);
+            // Run all code once, so that it is recompiled in one go.
+            foreach (var scenario in group)
+                load.Saturate(scenario, ours, 1);
+            WarmUp(load, group.First(), ours);
+            foreach (var scenario in group)
             {
-                if (group.Key > Environment.ProcessorCount)
-                    continue;
-                using var theirs = Contender.HaProxy(endpoints, certificate, folder, group.Key).AwaitListening();
-                using var ours = Contender.HaActors(endpoints, certificate, group.Key).AwaitListening();
-                foreach (var scenario in group)
-                    report.Add(scenario, Compare(scenario, [theirs, ours]));
+                Contender?[] contenders = [haproxy, nginx, ours, scenario.HasRelay ? relay : null];
+                report.Comparisons.AddRange(Compare(load, scenario, [.. contenders.OfType<Contender>()]));
             }
-
-            if (options.IsSelected(LimitCost.Name))
-            {
-                using var theirs = Contender.HaProxy(endpoints, certificate, folder).AwaitListening();
-                using var ours = Contender.HaActors(endpoints, certificate).AwaitListening();
-                report.Limits = LimitCost.Measure([theirs, ours], options, WarmUp);
-            }
-
-            if (options.IsSelected("idle memory"))
-                CompareMemory(endpoints, certificate, folder, report);
-            if (options.IsSelected("steady load"))
-                report.Collections = CollectionsUnderLoad(endpoints, certificate);
-            report.Print();
-            return 0;
         }
-        finally
+
+        report.Notes.AddRange(load.Negotiated.Select(each => $"{each.Key} negotiated {each.Value}"));
+        if (options.IsSelected(LimitCost.Name, isOptional: true))
         {
-            Directory.Delete(folder, recursive: true);
+            using var haproxy = Contender.HaProxy(workspace);
+            using var ours = Contender.HaActors(workspace);
+            report.Notes.AddRange([LimitCost.Measure(load, haproxy, options).Text, LimitCost.Measure(load, ours, options).Text]);
+        }
+
+        if (options.IsSelected("idle memory"))
+            report.Notes.AddRange(new[] { Service.Tcp, Service.Http, Service.Http2 }.Select(service => CompareMemory(workspace, service)));
+        if (options.IsSelected(SteadyLoad.Name, isOptional: true))
+            report.Notes.Add(SteadyLoad.Measure(workspace));
+        report.Print();
+        return 0;
+    }
+
+    /// <summary>Loads a proxy until its JIT compiler has been idle for a while.</summary>
+    public static void WarmUp(Load load, Scenario scenario, Contender proxy, int quietSeconds = QuietWarmUpSeconds)
+    {
+        for (var (seconds, quiet) = (0, 0); seconds < MaxWarmUpSeconds && quiet < quietSeconds; seconds++)
+        {
+            var clock = proxy.StartCpuClock();
+            load.Saturate(scenario, proxy, 1);
+            quiet = clock().Compiler <= MaxCompilerTimeWhenWarm ? quiet + 1 : 0;
         }
     }
 
-    /// <summary>Returns the runs by contender.</summary>
-    private Dictionary<string, List<Run>> Compare(Scenario scenario, Contender[] contenders)
+    private IEnumerable<Comparison> Compare(Load load, Scenario scenario, Contender[] contenders)
     {
         foreach (var proxy in contenders)
-            Warm(scenario, proxy);
+            WarmUp(load, scenario, proxy, quietSeconds: 1);
+        var saturated = new Comparison(scenario, 0, Rounds(contenders, proxy => load.Saturate(scenario, proxy, options.Seconds)));
+        Console.Error.WriteLine($"bench: {ProxyReport.CostLine(saturated)}");
+        yield return saturated;
+        if (!scenario.HasFixedRate)
+            yield break;
+        var capacity = saturated.Median(saturated.BetterPeer(run => -run.Rate), run => run.Rate)!.Value;
+        var rate = Math.Max(1, (int)(PartialLoad * capacity / 10)) * 10;
+        yield return new Comparison(
+            scenario, rate, Rounds(contenders, proxy => load.RunClient(scenario, proxy, 2 * options.Seconds, 1, rate).Single().Run));
+    }
+
+    private Dictionary<string, List<Run>> Rounds(Contender[] contenders, Func<Contender, Run> measure)
+    {
         var runs = contenders.ToDictionary(proxy => proxy.Name, _ => new List<Run>());
         for (var round = 0; round < options.Rounds; round++)
         {
-            // Alternate the order, so that neither contender runs after the other more often.
+            // Alternate the order, so that a drift of the machine favours no contender.
             foreach (var proxy in round % 2 == 0 ? contenders : contenders.Reverse())
-            {
-                var run = scenario.Measure(proxy, TimeSpan.FromSeconds(options.Seconds));
-                runs[proxy.Name].Add(run);
-                Progress($"{scenario.Name}, round {round + 1}, {proxy.Name}: {run.Cost:0.00} {scenario.Unit}");
-            }
+                runs[proxy.Name].Add(measure(proxy));
         }
 
         return runs;
     }
 
-    /// <summary>Loads a proxy until the JIT has finished.</summary>
-    private static void Warm(Scenario scenario, Contender proxy)
+    /// <summary>Uses fresh processes, and returns the line of the report.</summary>
+    private static string CompareMemory(Workspace workspace, Service service)
     {
-        for (var i = 0; i < MaxWarmUps; i++)
+        var (count, isHttp2) = (IdleConnections.Count, service == Service.Http2);
+        var target = isHttp2 ? IdleConnections.Http2TargetBytes : IdleConnections.TargetBytes;
+        var (haproxy, nginx) = (Bytes(Contender.HaProxy(workspace)), Bytes(Contender.Nginx(workspace)));
+        var ours = Bytes(Contender.HaActors(workspace));
+        return $"{count} idle connections, {service}: bytes each: haproxy {haproxy:0}, nginx {nginx:0}, haactors {ours:0}  "
+            + $"{(ours <= target ? "met" : "missed")} (at most {target})";
+
+        double Bytes(Contender proxy)
         {
-            var before = proxy.CompiledMethodCount();
-            scenario.Measure(proxy, WarmUp);
-            if (proxy.CompiledMethodCount() - before <= MaxNewMethodsWhenWarm)
-                return;
+            using (proxy)
+                return IdleConnections.Measure(proxy, proxy.EndpointOf(service), count, isHttp2);
         }
     }
-
-    /// <summary>Uses fresh processes for each measurement.</summary>
-    private static void CompareMemory(Endpoints endpoints, Certificate certificate, string folder, ProxyReport report)
-    {
-        var count = IdleConnections.Count;
-        foreach (var mode in new[] { "tcp", "http", "h2" })
-        {
-            using var theirs = Contender.HaProxy(endpoints, certificate, folder).AwaitListening();
-            using var ours = Contender.HaActors(endpoints, certificate).AwaitListening();
-            double[] bytes =
-            [
-                .. new[] { theirs, ours }.Select(proxy =>
-                    IdleConnections.Measure(
-                        proxy, mode == "tcp" ? proxy.Listeners.Small : proxy.Listeners.Http, count, isHttp2: mode == "h2")),
-            ];
-            report.AddMemory(
-                $"{count} idle {mode} connections",
-                bytes[0],
-                bytes[1],
-                mode == "h2" ? IdleConnections.Http2TargetBytes : IdleConnections.TargetBytes);
-            Progress($"{count} idle {mode} connections: {bytes[0]:0} and {bytes[1]:0} bytes each");
-        }
-    }
-
-    /// <summary>Counts the garbage collections of HaActors during a minute of requests, after a warm-up.</summary>
-    private static int[] CollectionsUnderLoad(Endpoints endpoints, Certificate certificate)
-    {
-        using var ours = Contender.HaActors(endpoints, certificate).AwaitListening();
-        var part = TimeSpan.FromSeconds(ProxyReport.SteadySeconds / 3);
-        // Warm up the JIT.
-        foreach (var keepAlive in new[] { true, false })
-            Load.Requests(ours.Listeners.Http, TimeSpan.FromSeconds(2), keepAlive, "/100");
-        Load.Requests(ours.Listeners.Small, TimeSpan.FromSeconds(2), keepAlive: true);
-        var before = ours.Collections();
-        Load.Requests(ours.Listeners.Http, part, keepAlive: true, "/100");
-        Load.Requests(ours.Listeners.Http, part, keepAlive: false, "/100k");
-        Load.Requests(ours.Listeners.Small, part, keepAlive: true);
-        return [.. ours.Collections().Zip(before, (now, then) => now - then)];
-    }
-
-    private static void Progress(FormattableString line) =>
-        Console.Error.WriteLine("bench: " + line.ToString(CultureInfo.InvariantCulture));
 }

@@ -5,12 +5,12 @@ namespace HaActors.Bench.Proxy;
 /// <summary>The options of the proxy benchmark.</summary>
 /// <param name="Rounds">Runs per contender and scenario, 1-100. The table shows medians.</param>
 /// <param name="Seconds">
-/// The length of one run, 1-60. Many short rounds are better than a few long ones, because background load varies from minute to minute and
-/// consecutive runs share it.
+/// The length of one saturated run, 1-60; a run at a fixed rate is twice as long. Many short rounds are better than a few long ones,
+/// because background load varies from minute to minute and consecutive runs share it.
 /// </param>
-internal sealed record ProxyBenchOptions(int Rounds = 6, int Seconds = 2)
+internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
 {
-    /// <summary>Substrings of the scenario names to run; empty for all.</summary>
+    /// <summary>Substrings of the scenario names to run; empty for all that are not optional.</summary>
     private string[] Only { get; init; } = [];
 
     public static ProxyBenchOptions Parse(string[] options)
@@ -40,9 +40,11 @@ internal sealed record ProxyBenchOptions(int Rounds = 6, int Seconds = 2)
             : parsed;
     }
 
-    public bool IsSelected(string name) => Only.Length == 0 || Only.Any(part => name.Contains(part, StringComparison.Ordinal));
+    public bool IsSelected(string name, bool isOptional = false) =>
+        Only.Length == 0 ? !isOptional : Only.Any(part => name.Contains(part, StringComparison.Ordinal));
 
-    private static IEnumerable<string> Names => [.. Scenario.All.Select(each => each.Name), LimitCost.Name, "idle memory", "steady load"];
+    private static IEnumerable<string> Names =>
+        [.. Scenario.All.Select(each => each.Name), LimitCost.Name, "idle memory", SteadyLoad.Name];
 
     private static int Number(string option, string value, int max) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= max

@@ -1,91 +1,81 @@
-using System.Net;
-
 namespace HaActors.Bench.Proxy;
 
 /// <summary>One run of one scenario.</summary>
-/// <param name="Cost">The CPU time, in the scenario's unit.</param>
-/// <param name="Rate">Requests per second; 0 if the scenario has no requests.</param>
-/// <param name="Latencies">As in <see cref="LoadResult"/>.</param>
+/// <param name="Cost">The CPU time in µs per request, or per MB for <see cref="Service.Bulk"/>.</param>
+/// <param name="Rate">Requests or MB per second.</param>
+/// <param name="Latencies">The 50th, 99th and 99.9th percentiles in µs; empty unless the rate was fixed.</param>
 internal sealed record Run(double Cost, double Rate, double[] Latencies);
 
-/// <summary>A workload that both contenders run.</summary>
-/// <param name="Target">The highest ratio to HAProxy that the design allows; null if the result is only informational.</param>
-/// <param name="Cores">The CPUs that each contender may use.</param>
-internal sealed record Scenario(string Name, string Unit, double? Target, int Cores, Func<Contender, TimeSpan, Run> Measure)
+/// <summary>A workload that all contenders run.</summary>
+internal sealed record Scenario(string Name, Service Service, string Path = "/100")
 {
-    private const string PerRequest = "µs CPU per request";
-    private const long BulkBytes = 4L << 30;
-    private const double Billion = 1e9;
-
     /// <summary>In the order of the table.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
-        Requests("tcp keep-alive", listeners => listeners.Small),
-        Requests("tcp new connection", listeners => listeners.Small, keepAlive: false),
-        new("tcp bulk", "s CPU per GB", 0.6, 1, Bulk),
-        Requests("http 100 B", listeners => listeners.Http, "/100"),
-        Requests("http 10 kB", listeners => listeners.Http, "/10k"),
-        Requests("http 100 kB", listeners => listeners.Http, "/100k"),
-        Requests("http 1 MB", listeners => listeners.Http, "/1m"),
-        Requests("http client close", listeners => listeners.Http, "/100", keepAlive: false),
-        Requests("http both close", listeners => listeners.HttpClose, "/100", keepAlive: false),
-        Requests("http server close", listeners => listeners.HttpClose, "/100"),
-        Streams(1),
-        Streams(10),
-        Streams(100),
-        Requests("tls keep-alive", listeners => listeners.Https, "/100", scheme: "https"),
-        Requests("tls new handshake", listeners => listeners.Https, "/100", keepAlive: false, scheme: "https"),
-        new("tls resumed", PerRequest, 1.0, 1, Resumed),
-        Requests("2 cores: tcp keep-alive", listeners => listeners.Small, cores: 2),
-        Requests("2 cores: http 100 B", listeners => listeners.Http, "/100", cores: 2),
-        Requests("2 cores: http client close", listeners => listeners.Http, "/100", keepAlive: false, cores: 2),
+        new("tcp keep-alive", Service.Tcp) { HasRelay = true, HasFixedRate = true },
+        new("tcp new connection", Service.Tcp) { Reconnects = true, HasRelay = true },
+        new("tcp bulk, per MB", Service.Bulk),
+        new("http 100 B", Service.Http) { HasRelay = true, HasFixedRate = true },
+        new("http 10 kB", Service.Http, "/10k") { HasRelay = true },
+        new("http 100 kB", Service.Http, "/100k") { IsOptional = true },
+        new("http 1 MB", Service.Http, "/1m"),
+        new("http client close", Service.Http) { Reconnects = true },
+        new("http both close", Service.HttpClose) { Reconnects = true, IsOptional = true },
+        new("http server close", Service.HttpClose) { IsOptional = true },
+        new("h2 1 stream", Service.Http2) { Streams = 1, IsOptional = true },
+        new("h2 10 streams", Service.Http2) { Streams = 10 },
+        new("h2 100 streams", Service.Http2) { Streams = 100, IsOptional = true },
+        new("tls 100 B", Service.Https) { HasFixedRate = true },
+        new("tls 1 MB", Service.Https, "/1m") { HasFixedRate = true },
+        new("tls full handshake", Service.Https) { Reconnects = true, HasFixedRate = true },
+        new("tls resumed", Service.Https) { Reconnects = true, Resumes = true },
+        new("site", Service.Site, "/10k") { Streams = 4, HasFixedRate = true },
+        new("2 cores: tcp keep-alive", Service.Tcp) { Cores = 2, IsOptional = true },
+        new("2 cores: http 100 B", Service.Http) { Cores = 2, IsOptional = true },
+        new("2 cores: http client close", Service.Http) { Reconnects = true, Cores = 2, IsOptional = true },
     ];
 
-    /// <summary>The same requests without a limit for each client, and with one.</summary>
-    public static (Scenario Free, Scenario Limited) Limit { get; } =
-        (Requests("http without a limit", listeners => listeners.Http, "/100"),
-            Requests("http with a limit", listeners => listeners.Limited, "/100"));
+    /// <summary>True for a new client connection for each request.</summary>
+    public bool Reconnects { get; init; }
 
-    private static Scenario Requests(
-        string name,
-        Func<ContenderListeners, IPEndPoint> target,
-        string path = "/",
-        bool keepAlive = true,
-        string scheme = "http",
-        int cores = 1) =>
-        new(
-            name,
-            PerRequest,
-            1.0,
-            cores,
-            (proxy, duration) =>
-                MeasureCost(proxy, duration, () => Load.Requests(target(proxy.Listeners), duration, keepAlive, path, scheme)));
+    /// <summary>True if new connections resume a TLS session.</summary>
+    public bool Resumes { get; init; }
 
-    /// <param name="streams">The concurrent requests per connection.</param>
-    private static Scenario Streams(int streams) => new(
-        $"h2 {streams} streams",
-        PerRequest,
-        0.8,
-        1,
-        (proxy, duration) => MeasureCost(proxy, duration, () => Load.Streams(proxy.Listeners.Http, duration, streams, "/100")));
+    /// <summary>The concurrent HTTP/2 requests per connection at saturation; 0 for HTTP/1.1.</summary>
+    public int Streams { get; init; }
 
-    private static Run Resumed(Contender proxy, TimeSpan duration) =>
-        MeasureCost(proxy, duration, () => Load.Resumed(proxy.Listeners.Https, duration, "/100"));
+    public bool HasRelay { get; init; }
 
-    private static Run MeasureCost(Contender proxy, TimeSpan duration, Func<LoadResult> load)
-    {
-        var before = CpuTime.Of(proxy.Pid);
-        var result = load();
-        return new Run(
-            (CpuTime.Of(proxy.Pid) - before).TotalMicroseconds / result.Requests,
-            result.Requests / duration.TotalSeconds,
-            result.Latencies);
-    }
+    /// <summary>True if the scenario is also measured at partial load.</summary>
+    public bool HasFixedRate { get; init; }
 
-    private static Run Bulk(Contender proxy, TimeSpan duration)
-    {
-        var before = CpuTime.Of(proxy.Pid);
-        Load.Read(proxy.Listeners.Bulk, BulkBytes);
-        return new Run((CpuTime.Of(proxy.Pid) - before).TotalSeconds / (BulkBytes / Billion), 0, []);
-    }
+    /// <summary>True if the scenario runs only when it is named.</summary>
+    public bool IsOptional { get; init; }
+
+    /// <summary>The CPUs that each contender may use.</summary>
+    public int Cores { get; init; } = 1;
+
+    public bool UsesTls => Service is Service.Https or Service.Site;
+
+    /// <summary>The highest ratio to the cheaper of HAProxy and nginx that the design aims for.</summary>
+    public double Target => Reconnects || Service == Service.HttpClose ? 1.0 : 0.85;
+
+    /// <summary>The request headers besides Host: those of a browser for the site, otherwise none.</summary>
+    public string[] Headers => Service != Service.Site
+        ? []
+        :
+        [
+            "user-agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36",
+            "accept: text/html,application/xhtml+xml,application/xml;q=0.9,image/avif,image/webp,image/apng,*/*;q=0.8",
+            "accept-encoding: gzip, deflate, br, zstd",
+            "accept-language: en-US,en;q=0.9",
+            "referer: https://bench.test/products/list?page=2",
+            "sec-ch-ua: \"Chromium\";v=\"140\", \"Not=A?Brand\";v=\"24\"",
+            "sec-ch-ua-mobile: ?0",
+            "sec-ch-ua-platform: \"Linux\"",
+            "sec-fetch-dest: document",
+            "sec-fetch-mode: navigate",
+            "sec-fetch-site: same-origin",
+            $"cookie: server=s1; theme=dark; session={new string('a', 160)}",
+        ];
 }

@@ -1,0 +1,201 @@
+namespace HaActors.Bench.Proxy;
+
+/// <summary>
+/// The same frontends in the language of each contender. All reuse server connections and add X-Forwarded-For. Only
+/// <see cref="Service.Site"/> writes an access log, to a file.
+/// </summary>
+/// <param name="firstPort">The port of the first <see cref="Service"/>.</param>
+/// <param name="cores">The number of HAProxy's threads. nginx always has one process.</param>
+internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int cores)
+{
+    // A request count per ten seconds that no load reaches.
+    private const int UnreachableLimit = 1_000_000_000;
+
+    public string HaActors => $$"""
+        ha {
+          node { name = bench, interface = lo }
+          cluster.port = {{firstPort + 50}}
+          admin.pbm { socket = "", host = "" }
+          log { level = warning, sessions.to = "{{workspace.Folder}}/haactors.log" }
+          frontend-defaults {
+            mode = http, log = false, maxconn = {{Tools.MaxConnections() / 2}}
+            timeout-client = 120s, timeout-server = 120s
+          }
+          frontends {
+            tcp { bind = "{{At(Service.Tcp)}}", mode = tcp, backend = tcp }
+            bulk { bind = "{{At(Service.Bulk)}}", mode = tcp, backend = bulk }
+            http { bind = "{{At(Service.Http)}}", {{NodeHttp}}, backend = web }
+            h2 { bind = "{{At(Service.Http2)}}", {{NodeHttp}}, backend = web }
+            close { bind = "{{At(Service.HttpClose)}}", {{NodeHttp}}, backend = close }
+            https { bind = "{{At(Service.Https)}}", {{NodeHttp}}, backend = web, tls.certificates = ["{{workspace.Certificate}}"] }
+            limited {
+              bind = "{{At(Service.Limited)}}", {{NodeHttp}}, backend = web
+              limits.requests { over = "src http-req-rate {{UnreachableLimit}}/10s", then = "deny 429" }
+            }
+            site {
+              bind = "{{At(Service.Site)}}", {{NodeHttp}}, tls.certificates = ["{{workspace.Certificate}}"], backend = site, log = true
+              rules = [
+                "deny 405 unless { method GET HEAD POST }"
+                "deny if { hdr-sub(User-Agent) -i badbot }"
+                "deny if { path-beg /admin } !{ src 10.0.0.0/8 }"
+                "redirect prefix https://bench.test code 301 if { host www.bench.test }"
+                "set-header X-Real-IP %[src]"
+                "del-header X-Debug"
+                "use-backend web if { host api.bench.test }"
+                "use-backend web if { path-beg /static/ }"
+                "use-backend web if { path-end .php }"
+              ]
+              response-rules = ["set-header Strict-Transport-Security max-age=31536000"]
+            }
+          }
+          backends {
+            tcp { {{NodeServers()}} }
+            bulk { servers.s0.address = "{{Endpoints.Bulk}}" }
+            web { http-reuse = always, {{NodeServers()}} }
+            close { http-server-close = true, {{NodeServers()}} }
+            site { http-reuse = always, cookie.name = server, {{NodeServers(hasCookies: true)}} }
+          }
+        }
+
+        """;
+
+    public string HaProxy => $$"""
+        global
+            nbthread {{cores}}
+            maxconn {{Tools.MaxConnections() / 2}}
+            maxpipes 100
+        defaults
+            mode tcp
+            balance roundrobin
+            timeout connect 5s
+            timeout client 120s
+            timeout server 120s
+        listen tcp
+            bind {{At(Service.Tcp)}}
+        {{HaProxyServers()}}
+        listen bulk
+            bind {{At(Service.Bulk)}}
+            option splice-auto
+            server s0 {{Endpoints.Bulk}}
+        defaults
+            mode http
+            balance roundrobin
+            http-reuse always
+            option forwardfor
+            option splice-auto
+            timeout connect 5s
+            timeout client 120s
+            timeout server 120s
+            timeout http-request 10s
+            timeout http-keep-alive 120s
+        listen web
+            bind {{At(Service.Http)}}
+            bind {{At(Service.Http2)}} proto h2
+            bind {{At(Service.Https)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
+        {{HaProxyServers()}}
+        listen close
+            bind {{At(Service.HttpClose)}}
+            option http-server-close
+            http-reuse never
+        {{HaProxyServers()}}
+        listen limited
+            bind {{At(Service.Limited)}}
+            stick-table type ip size 64k expire 10s store http_req_rate(10s)
+            http-request track-sc0 src
+            http-request deny deny_status 429 if { sc_http_req_rate(0) gt {{UnreachableLimit}} }
+        {{HaProxyServers()}}
+        listen site
+            bind {{At(Service.Site)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
+            log stdout format raw local0
+            option httplog
+            http-request deny deny_status 405 unless { method GET HEAD POST }
+            http-request deny if { hdr_sub(User-Agent) -i badbot }
+            http-request deny if { path_beg /admin } !{ src 10.0.0.0/8 }
+            http-request redirect prefix https://bench.test code 301 if { hdr(host) -i www.bench.test }
+            http-request set-header X-Real-IP %[src]
+            http-request del-header X-Debug
+            http-response set-header Strict-Transport-Security max-age=31536000
+            use_backend other if { hdr(host) -i api.bench.test }
+            use_backend other if { path_beg /static/ }
+            use_backend other if { path_end .php }
+            cookie server insert
+        {{HaProxyServers(hasCookies: true)}}
+        backend other
+        {{HaProxyServers()}}
+
+        """;
+
+    /// <summary>
+    /// Without temporary files or limits on reuse, with large buffers and a buffered log. Free nginx selects a server by the hash of the
+    /// cookie. The limited frontend is missing, because its limits work differently.
+    /// </summary>
+    public string Nginx => $$"""
+        load_module {{Workspace.NginxStreamModule}};
+        daemon off;
+        master_process off;
+        pcre_jit on;
+        pid {{workspace.Folder}}/nginx-{{firstPort}}.pid;
+        error_log stderr;
+        events { worker_connections {{Tools.MaxConnections()}}; }
+        stream {
+            upstream tcp { {{NginxServers}} }
+            server { listen {{At(Service.Tcp)}}; proxy_pass tcp; }
+            server { listen {{At(Service.Bulk)}}; proxy_buffer_size 256k; proxy_pass {{Endpoints.Bulk}}; }
+        }
+        http {
+            access_log off;
+            keepalive_requests 100000000;
+            keepalive_timeout 120s;
+            proxy_http_version 1.1;
+            proxy_buffering off;
+            proxy_buffer_size 64k;
+            proxy_buffers 4 64k;
+            {{NginxHeaders}}
+            ssl_certificate {{workspace.Certificate}};
+            ssl_certificate_key {{workspace.Certificate}};
+            ssl_protocols TLSv1.3;
+            upstream web { {{NginxServers}} keepalive 2048; keepalive_requests 100000000; }
+            upstream site { hash $cookie_server; {{NginxServers}} keepalive 2048; keepalive_requests 100000000; }
+            upstream close { {{NginxServers}} }
+            server {
+                listen {{At(Service.Http)}};
+                listen {{At(Service.Http2)}} http2;
+                listen {{At(Service.Https)}} ssl http2;
+                location / { proxy_pass http://web; }
+            }
+            server { listen {{At(Service.HttpClose)}}; location / { proxy_pass http://close; } }
+            server {
+                listen {{At(Service.Site)}} ssl http2;
+                access_log {{workspace.Folder}}/nginx.log combined buffer=64k flush=1s;
+                if ($request_method !~ ^(GET|HEAD|POST)$) { return 405; }
+                if ($http_user_agent ~* badbot) { return 403; }
+                {{NginxHeaders}}
+                proxy_set_header X-Real-IP $remote_addr;
+                proxy_set_header X-Debug "";
+                add_header Strict-Transport-Security max-age=31536000;
+                location /admin { allow 10.0.0.0/8; deny all; proxy_pass http://site; }
+                location /static/ { proxy_pass http://web; }
+                location ~ \.php$ { proxy_pass http://web; }
+                location / { proxy_pass http://site; }
+            }
+            server { listen {{At(Service.Site)}}; server_name www.bench.test; return 301 https://bench.test$request_uri; }
+            server { listen {{At(Service.Site)}}; server_name api.bench.test; location / { proxy_pass http://web; } }
+        }
+
+        """;
+
+    private static string NodeHttp => "forwarded-for = true, forwarded-proto = false, timeout-http-keep-alive = 120s";
+
+    private static string NginxHeaders =>
+        """proxy_set_header Connection ""; proxy_set_header Host $host; proxy_set_header X-Forwarded-For $remote_addr;""";
+
+    private static string NginxServers => string.Join(' ', Endpoints.Web.Select(server => $"server {server};"));
+
+    private static string NodeServers(bool hasCookies = false) => string.Join(
+        ", ", Endpoints.Web.Select((server, i) => $"servers.s{i} {{ address = \"{server}\"{(hasCookies ? $", cookie = s{i}" : "")} }}"));
+
+    private static string HaProxyServers(bool hasCookies = false) =>
+        string.Join('\n', Endpoints.Web.Select((server, i) => $"    server s{i} {server}{(hasCookies ? $" cookie s{i}" : "")}"));
+
+    private string At(Service service) => $"127.0.0.1:{firstPort + (int)service}";
+}
