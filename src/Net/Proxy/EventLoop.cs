@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using HaActors.Net.Certificates;
 using HaActors.Net.Common;
 using HaActors.Net.Native;
+using HaActors.Net.Native.Processes;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Frontends;
@@ -259,6 +260,8 @@ internal sealed class EventLoop
 
     private void Run()
     {
+        // Otherwise a request waits while the JIT compiler or an actor finishes its slice on the same processor.
+        TimeSlice.TryShorten();
         var eventsSinceFlush = 0;      // events since frames were first held back
         while (!_stopping)
         {
