@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Tls;
@@ -17,10 +18,14 @@ internal unsafe class Connection(EventLoop loop, uint token)
     private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
 
     private const int MaxDiscardReads = 8;
+    private const int MaxTlsRecord = 16384;     // RFC 8446 section 5.1
 
     private bool _watchesWritable;
-    private bool _isCorked;        // the kernel is holding bytes back to send them with the FIN
+    private bool _isCorked;        // the kernel is holding bytes back to send them with more data or the FIN
+    private bool _awaitsFirstTlsData;   // from a client; the read that returns it also completes the handshake
+    private bool _hasSentCloseNotify;
     private nint _tls;          // 0 without TLS
+    private TlsSocket* _tlsSocket;      // valid while _tls is not 0
     private object? _tlsContext;   // must outlive the TLS session; a TlsPeer if this side is the TLS client
     private Http2Stream? _stream;
     private Connection? _transport;   // the connection that carries the stream
@@ -70,20 +75,10 @@ internal unsafe class Connection(EventLoop loop, uint token)
     }
 
     /// <summary>Starts TLS as the server. Returns false if out of memory.</summary>
-    public bool AcceptTls(TlsTerminator terminator)
-    {
-        _tls = terminator.Accept(Fd);
-        _tlsContext = terminator;
-        return _tls != 0;
-    }
+    public bool AcceptTls(TlsTerminator terminator) => TryStartTls(terminator.Accept(Fd), terminator);
 
     /// <summary>Starts TLS as the client. Returns false if out of memory.</summary>
-    public bool ConnectTls(TlsPeer peer)
-    {
-        _tls = peer.Connect(Fd);
-        _tlsContext = peer;
-        return _tls != 0;
-    }
+    public bool ConnectTls(TlsPeer peer) => TryStartTls(peer.Connect(Fd), peer);
 
     /// <summary>Appends this connection's TLS details to a PROXY protocol v2 header.</summary>
     /// <returns>The header's new length.</returns>
@@ -129,7 +124,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
             IsBroken = true;
         // With TLS, a read may be waiting for writability and a write for readability.
         if (_tls != 0)
-            Readable = Writable = true;
+            (Readable, Writable, _tlsSocket->IsDrained) = (true, true, false);
     }
 
     /// <summary>True if the payload is sent unchanged, so splice can move it.</summary>
@@ -175,19 +170,20 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// True if a shutdown follows. The FIN then shares a packet with the data and the peer wakes only once. If no shutdown follows, the
     /// caller must call <see cref="Uncork"/>.
     /// </param>
+    /// <param name="more">True if more data follows at once and may share a packet. Otherwise call <see cref="Uncork"/>.</param>
     /// <returns>The bytes accepted, or a negative value with errno set.</returns>
-    public int Send(byte* buffer, int size, bool last = false)
+    public int Send(byte* buffer, int size, bool last = false, bool more = false)
     {
         if (!IsPlain)
-            return _stream is null ? SendTls(buffer, size) : SendStream(_stream, buffer, size, last);
-        var sent = Sockets.Send(Fd, buffer, size, last);
-        _isCorked = last;
+            return _stream is null ? SendTls(buffer, size, last || more) : SendStream(_stream, buffer, size, last);
+        _isCorked = last || more;
+        var sent = Sockets.Send(Fd, buffer, size, _isCorked);
         if (sent > 0)
             LastActive = loop.Now;
         return sent;
     }
 
-    /// <summary>Sends data that was held back for a shutdown that did not follow.</summary>
+    /// <summary>Sends data that was held back for more data or a shutdown that did not follow.</summary>
     public void Uncork()
     {
         if (!_isCorked)
@@ -233,7 +229,13 @@ internal unsafe class Connection(EventLoop loop, uint token)
         }
 
         if (_tls != 0)
+        {
+            // The alert shares a packet with the FIN.
+            _tlsSocket->HoldsBack = _hasSentCloseNotify = true;
             OpenSsl.SendCloseNotify(_tls);
+            _tlsSocket->HoldsBack = false;
+        }
+
         Sockets.ShutdownSend(Fd);
         _isCorked = false;
     }
@@ -280,8 +282,8 @@ internal unsafe class Connection(EventLoop loop, uint token)
         if (_tls != 0)
         {
             // Omitting close_notify signals truncation to the peer.
-            if (!abort)
-                OpenSsl.SendCloseNotify(_tls);
+            if (!abort && !_hasSentCloseNotify)
+                ShutdownSend();
             (_tlsContext as TlsPeer)?.SaveSession(_tls);
             OpenSsl.Free(_tls);
             (_tls, _tlsContext) = (0, null);
@@ -323,12 +325,37 @@ internal unsafe class Connection(EventLoop loop, uint token)
         return sent;
     }
 
+    private bool TryStartTls(nint tls, object context)
+    {
+        (_tls, _tlsContext, _awaitsFirstTlsData, _hasSentCloseNotify) = (tls, context, context is TlsTerminator, false);
+        if (tls != 0)
+            _tlsSocket = OpenSsl.SocketOf(tls);
+        return tls != 0;
+    }
+
+    /// <summary>Reads, and lets the session tickets of TLS 1.3 share a packet with the response if the request has arrived.</summary>
+    private TlsResult ReadFirstTlsData(byte* buffer, int size, out int received)
+    {
+        (_tlsSocket->HoldsBack, _tlsSocket->IsCorked) = (true, _isCorked);
+        var result = OpenSsl.Read(_tls, buffer, size, out received);
+        (_tlsSocket->HoldsBack, _isCorked) = (false, _tlsSocket->IsCorked);
+        _awaitsFirstTlsData = result != TlsResult.Done;
+        // The client waits for all other messages of the handshake.
+        if (_awaitsFirstTlsData || OpenSsl.Version(_tls) != (int)TlsVersion.Tls13)
+            Uncork();
+        return result;
+    }
+
     private int ReceiveTls(byte* buffer, int size)
     {
-        var result = OpenSsl.Read(_tls, buffer, size, out var received);
+        var result = _awaitsFirstTlsData
+            ? ReadFirstTlsData(buffer, size, out var received)
+            : OpenSsl.Read(_tls, buffer, size, out received);
         if (result == TlsResult.Done)
         {
-            // OpenSSL may have buffered more data, which epoll cannot see. Only an empty read proves that nothing is left.
+            // As without TLS, a short read has drained the socket. But OpenSSL may have buffered more data, which epoll cannot see.
+            if (_tlsSocket->IsDrained && !HungUp && !OpenSsl.HasBufferedInput(_tls))
+                Readable = false;
             LastActive = loop.Now;
             return received;
         }
@@ -340,12 +367,17 @@ internal unsafe class Connection(EventLoop loop, uint token)
     }
 
     // OpenSSL writes one record per call regardless of socket space, but callers treat a short send as a full socket.
-    private int SendTls(byte* buffer, int size)
+    private int SendTls(byte* buffer, int size, bool holdsBack)
     {
         var all = 0;
         while (all < size)
         {
+            (_tlsSocket->HoldsBack, _tlsSocket->IsCorked) = (holdsBack || size - all > MaxTlsRecord, _isCorked);
             var result = OpenSsl.Write(_tls, buffer + all, size - all, out var sent);
+            (_tlsSocket->HoldsBack, _isCorked) = (false, _tlsSocket->IsCorked);
+            // The write may have sent handshake messages, for which the peer is waiting.
+            if (result != TlsResult.Done)
+                Uncork();
             if (result is TlsResult.WantsRead or TlsResult.WantsWrite && all > 0)
                 break;
             if (result != TlsResult.Done)

@@ -35,6 +35,7 @@ internal sealed unsafe class Pump
     private int _fullReads;
     private int _moved;
     private bool _allRead;
+    private bool _promisedMore;         // the sink holds bytes back for the next read
 
     public PumpState State { get; private set; }
 
@@ -135,10 +136,11 @@ internal sealed unsafe class Pump
 
     /// <summary>Sends bytes, or buffers them until the sink is writable.</summary>
     /// <param name="isEnd">True if these are the last bytes, although end of stream has not been read yet.</param>
-    public void Deliver(byte* bytes, int count, bool isEnd = false)
+    /// <param name="more">See <see cref="Connection.Send"/>.</param>
+    public void Deliver(byte* bytes, int count, bool isEnd = false, bool more = false)
     {
         Encoder?.Encode(ref bytes, ref count, _allRead, _allRead && _kind == BodyKind.Chunked ? _chunked!.Trailers : "\r\n"u8);
-        var sent = _sink!.Writable ? _sink.Send(bytes, count, IsLast && (isEnd || _allRead)) : 0;
+        var sent = _sink!.Writable ? _sink.Send(bytes, count, IsLast && (isEnd || _allRead), more) : 0;
         if (sent < 0)
         {
             if (!Connection.WouldBlock())
@@ -162,6 +164,18 @@ internal sealed unsafe class Pump
 
     /// <summary>Moves as much data as possible.</summary>
     public PumpState Run()
+    {
+        var state = Move();
+        if (_promisedMore && state != PumpState.Yielded)
+        {
+            _promisedMore = false;
+            _sink?.Uncork();
+        }
+
+        return state;
+    }
+
+    private PumpState Move()
     {
         ExcessLength = 0;
         for (var turn = 0; !IsDone; turn++)
@@ -241,8 +255,11 @@ internal sealed unsafe class Pump
         var isEnd = _kind == BodyKind.UntilClose && _source.HungUp && received < max && _source.IsPlain;
         if (length > 0)
             Replay?.Record(input - LoopMemory.BufferMargin + start, length);
-        if ((length > 0 || (_allRead && Encoder is not null)) && !IsDone)
-            Deliver(input - LoopMemory.BufferMargin + start, length, isEnd);
+        if ((length == 0 && !(_allRead && Encoder is not null)) || IsDone)
+            return;
+        // A full read rarely drains the source. Holding its bytes back lets the kernel build segments of up to 64 kB instead of 16 kB.
+        _promisedMore = _fullReads > 0 && !_allRead && Encoder is null;
+        Deliver(input - LoopMemory.BufferMargin + start, length, isEnd, _promisedMore);
     }
 
     private void Splice(Pipe pipe)

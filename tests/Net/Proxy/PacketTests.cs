@@ -1,6 +1,9 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Tls;
 using HaActors.Net.Tests.Proxy.Http;
+using HaActors.Net.Tests.Proxy.Tls;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy;
@@ -41,6 +44,33 @@ public sealed class PacketTests
             plane.Connect, plane.Listeners[0],
             "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n",
             "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"));
+    }
+
+    [Fact]
+    public void Response_close_notify_and_FIN_reach_a_TLS_client_in_one_packet()
+    {
+        using var authority = new TestCa();
+        var tls = new TlsBindSettings([authority.ForBind("localhost")], [], TlsVersion.Tls12, null, false);
+        using var plane = new ProxyFixture(http: new HttpSettings(), tls: tls);
+        using var listener = plane.Listen();
+        plane.UseServers(listener);
+
+        var min = int.MaxValue;
+        for (var i = 0; i < Attempts; i++)
+        {
+            using var socket = plane.Connect();
+            using var client = socket.StartTls(authority);
+            client.SendText("GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+            using var server = Accept(listener);
+            Assert.NotEqual(0, server.Receive(new byte[1024]));
+            var before = PacketsIn(socket);
+            server.SendText("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok");
+            client.CopyTo(Stream.Null);
+            socket.ExpectEof();
+            min = Math.Min(min, PacketsIn(socket) - before);
+        }
+
+        Assert.Equal(1, min);
     }
 
     [Fact]

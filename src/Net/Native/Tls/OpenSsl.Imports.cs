@@ -93,7 +93,14 @@ internal static unsafe partial class OpenSsl
     private static partial void SSL_free(nint connection);
 
     [LibraryImport(Library)]
-    private static partial int SSL_set_fd(nint connection, int fd);
+    private static partial void SSL_set_bio(nint connection, nint read, nint write);
+
+    [LibraryImport(Library)]
+    private static partial nint SSL_get_rbio(nint connection);
+
+    [LibraryImport(Library)]
+    [SuppressGCTransition]
+    private static partial int SSL_has_pending(nint connection);
 
     [LibraryImport(Library)]
     private static partial void SSL_set_accept_state(nint connection);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native.Tls;
@@ -43,6 +44,7 @@ internal static unsafe partial class OpenSsl
     }
 
     /// <summary>As on the wire: 0x0304 for TLS 1.3.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public static int Version(nint connection) => SSL_version(connection);
 
     // Each resumption yields a new ticket and verifies no certificate, so a client could otherwise outlive its certificate for ever.

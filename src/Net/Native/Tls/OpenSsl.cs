@@ -228,6 +228,13 @@ internal static unsafe partial class OpenSsl
         return sent > 0 ? TlsResult.Done : Failure(connection, sent);
     }
 
+    /// <summary>The socket under a connection. Valid as long as the connection.</summary>
+    public static TlsSocket* SocketOf(nint connection) => TlsSocket.Of(SSL_get_rbio(connection));
+
+    /// <summary>True if OpenSSL holds received bytes, decrypted or not, that <see cref="Read"/> has not returned.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public static bool HasBufferedInput(nint connection) => SSL_has_pending(connection) == 1;
+
     /// <summary>Sends close_notify if the socket buffer has room.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static void SendCloseNotify(nint connection)
@@ -241,12 +248,14 @@ internal static unsafe partial class OpenSsl
         var connection = SSL_new(context);
         if (connection == 0)
             return 0;
-        if (SSL_set_fd(connection, fd) != 1)
+        var socket = TlsSocket.CreateBio(fd);
+        if (socket == 0)
         {
             SSL_free(connection);
             return 0;
         }
 
+        SSL_set_bio(connection, socket, socket);
         if (server)
             SSL_set_accept_state(connection);
         else

@@ -42,7 +42,9 @@ internal sealed unsafe class HttpRequest(Session session)
 
     /// <summary>True if the client may have sent more than was read. No data can follow an end of stream that has been read.</summary>
     public bool MayHaveMore =>
-        session.Client.Readable || (!session.Client.HungUp && (_mayHaveTrailingCrlf || Unread.Count > 0 || !Body.IsAllRead));
+        session.Client.Readable
+        // A TLS client may still send close_notify.
+        || (!session.Client.HungUp && (_mayHaveTrailingCrlf || Unread.Count > 0 || !Body.IsAllRead || session.Client.IsSecure));
 
     /// <summary>The variables set by rules. Valid until the response head has been written.</summary>
     public ReadOnlySpan<byte> Variables => new(_initialData + _initialLength, _variablesLength);

@@ -14,7 +14,12 @@ internal static class TlsClientStream
     /// <param name="name">The server name to send, which the certificate must match.</param>
     /// <exception cref="AuthenticationException">The handshake failed.</exception>
     public static SslStream ConnectTls(
-        this ProxyFixture plane, TestCa authority, string name = "localhost", Action<SslClientAuthenticationOptions>? configure = null)
+        this ProxyFixture plane, TestCa authority, string name = "localhost", Action<SslClientAuthenticationOptions>? configure = null) =>
+        plane.Connect().StartTls(authority, name, configure);
+
+    /// <summary>Like <see cref="ConnectTls"/>, on a connected socket.</summary>
+    public static SslStream StartTls(
+        this Socket socket, TestCa authority, string name = "localhost", Action<SslClientAuthenticationOptions>? configure = null)
     {
         var options = new SslClientAuthenticationOptions
         {
@@ -27,7 +32,7 @@ internal static class TlsClientStream
             },
         };
         configure?.Invoke(options);
-        var stream = new SslStream(new NetworkStream(plane.Connect(), ownsSocket: true));
+        var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
         stream.AuthenticateAsClient(options);
         return stream;
     }

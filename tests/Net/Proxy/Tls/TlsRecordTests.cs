@@ -60,6 +60,28 @@ public sealed class TlsRecordTests : IDisposable
         }
     }
 
+    // The proxy reads both records from the socket at once, so no event announces the second one.
+    [Fact]
+    public void Records_that_arrive_in_one_packet_are_all_forwarded()
+    {
+        const int levelTcp = 6, cork = 3;   // SOL_TCP, TCP_CORK
+        using var plane = new ProxyFixture(loops: 1, tls: BindSettings());
+        var listener = plane.Listen();
+        plane.UseServers(listener);
+        using var socket = plane.Connect();
+        using var client = socket.StartTls(_authority);
+        client.SendText("hello");
+        using var server = Accept(listener);
+        server.Expect("hello");
+
+        socket.SetRawSocketOption(levelTcp, cork, BitConverter.GetBytes(1));
+        client.SendText("one");
+        client.SendText("two");
+        socket.SetRawSocketOption(levelTcp, cork, BitConverter.GetBytes(0));
+
+        server.Expect("onetwo");
+    }
+
     // Small devices ask for small records (RFC 6066 section 4).
     [Fact]
     public void Client_with_a_small_max_fragment_length_gets_all_data()

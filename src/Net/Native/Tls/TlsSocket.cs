@@ -1,0 +1,141 @@
+using System.Runtime.InteropServices;
+using HaActors.Net.Native.Network;
+
+namespace HaActors.Net.Native.Tls;
+
+/// <summary>
+/// The socket under a TLS connection, as a custom BIO (BIO_meth_new(3)). OpenSSL's own socket BIO sends each record in a packet of its own
+/// and hides whether a read has drained the socket. Lives in unmanaged memory and is freed with its BIO.
+/// </summary>
+internal unsafe partial struct TlsSocket
+{
+    private const string Crypto = "libcrypto.so.3";
+
+    // include/openssl/bio.h
+    private const int SourceSink = 0x400;       // BIO_TYPE_SOURCE_SINK
+    private const int RetryRead = 0x09, RetryWrite = 0x0a, RetryFlags = 0x0f;   // BIO_FLAGS_SHOULD_RETRY with _READ, _WRITE and _RWS
+    private const int AskEndOfFile = 2, Flush = 11;                             // BIO_CTRL_EOF, BIO_CTRL_FLUSH
+
+    private static readonly nint Method = CreateMethod();
+
+    private int _fd;
+    private bool _hasEnded;
+
+    /// <summary>Set by the owner: records are sent with MSG_MORE, so that later ones can share their packet.</summary>
+    public bool HoldsBack { get; set; }
+
+    /// <summary>True if the last record was sent with MSG_MORE. The owner clears it when it flushes the socket.</summary>
+    public bool IsCorked { get; set; }
+
+    /// <summary>True if the last read was short. The owner clears it on each event, because more data may have arrived.</summary>
+    public bool IsDrained { get; set; }
+
+    /// <summary>Returns a BIO for a socket, or 0 if out of memory. Freeing it does not close the socket.</summary>
+    public static nint CreateBio(int fd)
+    {
+        var bio = BIO_new(Method);
+        if (bio == 0)
+            return 0;
+        var socket = (TlsSocket*)NativeMemory.AllocZeroed((nuint)sizeof(TlsSocket));
+        socket->_fd = fd;
+        BIO_set_data(bio, socket);
+        BIO_set_init(bio, 1);
+        return bio;
+    }
+
+    /// <summary>The state of a BIO from <see cref="CreateBio"/>.</summary>
+    public static TlsSocket* Of(nint bio) => (TlsSocket*)BIO_get_data(bio);
+
+    private static nint CreateMethod()
+    {
+        var method = BIO_meth_new(BIO_get_new_index() | SourceSink, "haactors socket");
+        if (method == 0)
+            throw new OutOfMemoryException("OpenSSL could not create a BIO method");
+        _ = BIO_meth_set_read(method, &OnRead);
+        _ = BIO_meth_set_write(method, &OnWrite);
+        _ = BIO_meth_set_ctrl(method, &OnControl);
+        _ = BIO_meth_set_destroy(method, &OnDestroy);
+        return method;
+    }
+
+    [UnmanagedCallersOnly]
+    private static int OnRead(nint bio, byte* buffer, int size)
+    {
+        var socket = Of(bio);
+        var received = Sockets.Receive(socket->_fd, buffer, size);
+        SetRetry(bio, received, RetryRead);
+        socket->IsDrained = received > 0 && received < size;
+        socket->_hasEnded = received == 0;
+        return received;
+    }
+
+    [UnmanagedCallersOnly]
+    private static int OnWrite(nint bio, byte* buffer, int size)
+    {
+        var socket = Of(bio);
+        var sent = Sockets.Send(socket->_fd, buffer, size, socket->HoldsBack);
+        SetRetry(bio, sent, RetryWrite);
+        if (sent > 0)
+            socket->IsCorked = socket->HoldsBack;
+        return sent;
+    }
+
+    // OpenSSL asks for the end of file to tell a missing close_notify from a socket error.
+    [UnmanagedCallersOnly]
+    private static nint OnControl(nint bio, int command, nint number, void* pointer) =>
+        command == Flush || (command == AskEndOfFile && Of(bio)->_hasEnded) ? 1 : 0;
+
+    [UnmanagedCallersOnly]
+    private static int OnDestroy(nint bio)
+    {
+        NativeMemory.Free(Of(bio));
+        return 1;
+    }
+
+    private static void SetRetry(nint bio, int result, int flags)
+    {
+        var wouldBlock = result < 0 && Marshal.GetLastSystemError() == Errno.Again;
+        BIO_clear_flags(bio, RetryFlags);
+        if (wouldBlock)
+            BIO_set_flags(bio, flags);
+    }
+
+    [LibraryImport(Crypto)]
+    private static partial int BIO_get_new_index();
+
+    [LibraryImport(Crypto, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint BIO_meth_new(int type, string name);
+
+    [LibraryImport(Crypto)]
+    private static partial int BIO_meth_set_read(nint method, delegate* unmanaged<nint, byte*, int, int> read);
+
+    [LibraryImport(Crypto)]
+    private static partial int BIO_meth_set_write(nint method, delegate* unmanaged<nint, byte*, int, int> write);
+
+    [LibraryImport(Crypto)]
+    private static partial int BIO_meth_set_ctrl(nint method, delegate* unmanaged<nint, int, nint, void*, nint> control);
+
+    [LibraryImport(Crypto)]
+    private static partial int BIO_meth_set_destroy(nint method, delegate* unmanaged<nint, int> destroy);
+
+    [LibraryImport(Crypto)]
+    private static partial nint BIO_new(nint method);
+
+    [LibraryImport(Crypto)]
+    private static partial void BIO_set_init(nint bio, int isReady);
+
+    [LibraryImport(Crypto)]
+    private static partial void BIO_set_data(nint bio, void* data);
+
+    [LibraryImport(Crypto)]
+    [SuppressGCTransition]
+    private static partial void* BIO_get_data(nint bio);
+
+    [LibraryImport(Crypto)]
+    [SuppressGCTransition]
+    private static partial void BIO_set_flags(nint bio, int flags);
+
+    [LibraryImport(Crypto)]
+    [SuppressGCTransition]
+    private static partial void BIO_clear_flags(nint bio, int flags);
+}
