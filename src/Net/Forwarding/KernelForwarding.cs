@@ -152,7 +152,6 @@ public sealed partial class KernelForwarding : IDisposable
         _work.Add(Undo);
         _work.CompleteAdding();
         _thread.Join(WorkerTimeout);
-        _guard?.Dispose();
     }
 
     private void Run()
@@ -171,6 +170,7 @@ public sealed partial class KernelForwarding : IDisposable
         }
 
         _nft.Dispose();
+        _guard?.Dispose();
     }
 
     /// <returns>False: this object has been disposed of.</returns>
