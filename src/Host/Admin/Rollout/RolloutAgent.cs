@@ -37,7 +37,8 @@ internal sealed class RolloutAgent(
     public RevisionStore Store => reloader.Current switch
     {
         { Admin.Apply: null } => throw new RevisionException("config apply is off; set ha.admin.apply.enabled = on in each node's file"),
-        { Cluster.IsUnauthenticated: true } => throw new RevisionException("config apply needs a restart with the cluster key or TLS"),
+        { Cluster.IsUnauthenticated: true } => throw new RevisionException(
+            "config apply needs an authenticated cluster; configure the cluster key or TLS, then restart the node"),
         _ => store ?? throw new RevisionException($"config apply needs a state folder; set {StateFolder.Variable}, as systemd does"),
     };
 

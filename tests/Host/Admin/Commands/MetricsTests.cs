@@ -113,6 +113,14 @@ public sealed partial class MetricsTests : IDisposable
     }
 
     [Fact]
+    public async Task Frontend_of_a_node_that_is_down_has_counters_but_no_state()
+    {
+        var text = await RenderAsync(trafficNode: "h3");
+        Assert.Contains("haactors_frontend_requests_total{frontend=\"www\",node=\"h3\"} 12", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("haactors_frontend_up{", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Every_metric_begins_with_HELP_and_TYPE()
     {
         var text = await RenderAsync();
@@ -139,9 +147,9 @@ public sealed partial class MetricsTests : IDisposable
         Assert.Equal(0, promtool.ExitCode);
     }
 
-    private async Task<string> RenderAsync()
+    private async Task<string> RenderAsync(string trafficNode = "h1")
     {
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian(trafficNode))), TestTimeout, TestConfig.Reloader());
         var text = new PrometheusText();
         var result = await console.MetricsAsync(text);
         Assert.True(result.Ok, result.Text);
@@ -153,7 +161,7 @@ public sealed partial class MetricsTests : IDisposable
 
     private sealed class Guardian : ReceiveActor
     {
-        public Guardian()
+        public Guardian(string trafficNode)
         {
             Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(
             [
@@ -181,7 +189,9 @@ public sealed partial class MetricsTests : IDisposable
                 new("app", "s3", "", "down", "ready", "", 100, 0, 0),
             ])));
             Receive<AdminMessages.GetTraffic>(_ => Sender.Tell(new AdminMessages.TrafficTable(
-                [new("frontend", "", "www", "h1", "open", 2, 1, 0, 5, 9, 100, 200) { Requests = 12, Answers2xx = 11, Answers5xx = 1 }])));
+            [
+                new("frontend", "", "www", trafficNode, "open", 2, 1, 0, 5, 9, 100, 200) { Requests = 12, Answers2xx = 11, Answers5xx = 1 },
+            ])));
             Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(new AdminMessages.TrafficCsv([], new DataPlaneCounters([], []))));
             Receive<AdminMessages.GetTracks>(_ => Sender.Tell(new AdminMessages.TrackTable(
                 [

@@ -37,7 +37,7 @@ internal static class NodeMetrics
         text.Counter("haactors_limit_refused_total", "Connections and requests that exceeded a frontend limit on this node.",
             (await node.Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows.Select(row =>
                 new Sample(row.Refused, ("frontend", row.Frontend), ("limit", row.Limit))));
-        TrafficMetrics.Add(text, traffic);
+        TrafficMetrics.Add(text, [.. StatusSummary.WithoutStaleStates(traffic, nodes)]);
         HaproxyMetrics.Add(text, (await node.Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance)).Lines);
     }
 

@@ -20,7 +20,9 @@ internal static class TrafficMetrics
         var backends = Of("backend");
         return text
             .Gauge(
-                "haactors_frontend_up", "1 if the frontend is listening on the node.", Each(frontends, row => row.State == "open" ? 1 : 0))
+                "haactors_frontend_up",
+                "1 if the frontend is listening on the node.",
+                Each(frontends.FindAll(row => row.State.Length > 0), row => row.State == "open" ? 1 : 0))
             .Gauge("haactors_frontend_sessions", "Open client connections.", Each(frontends, row => row.Sessions))
             .Counter("haactors_frontend_sessions_total", "Total client connections.", Each(frontends, row => row.Total))
             .Counter("haactors_frontend_requests_total", "Total requests, in mode http.", Each(frontends, row => row.Requests))
