@@ -146,6 +146,9 @@ public enum HttpSubject
 
     /// <summary>The user that <see cref="HttpAction.BasicAuth"/> has verified.</summary>
     User,
+
+    /// <summary>Each protocol that a TLS ClientHello offers (HAProxy <c>req.ssl_alpn</c>). Connection rules in mode tcp only.</summary>
+    Alpn,
 }
 
 /// <summary>How a text is compared.</summary>

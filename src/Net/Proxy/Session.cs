@@ -120,7 +120,7 @@ internal abstract class Session : WheelTimer, IResumable
 
     /// <summary>Applies the frontend's limits and connection rules. Returns false if the client is rejected.</summary>
     /// <param name="name">The TLS server name; empty if unknown.</param>
-    protected bool TryAdmit(ReadOnlySpan<byte> name)
+    protected bool TryAdmit(ReadOnlySpan<byte> name, ReadOnlySpan<byte> protocols = default)
     {
         _limits = Frontend.Limits;
         LimitDecision = _limits.OnConnection(this, out _entered);
@@ -133,7 +133,7 @@ internal abstract class Session : WheelTimer, IResumable
         var backend = Exchange.Backend;
         if (Frontend.Rules is not { } rules)
             return true;
-        var isAdmitted = rules.TryAdmit(this, name, ref backend);
+        var isAdmitted = rules.TryAdmit(this, name, ref backend, protocols: protocols);
         Exchange.Backend = backend;
         if (!isAdmitted)
             Frontend.Counters.Add(FrontendCounter.Denied, 1);

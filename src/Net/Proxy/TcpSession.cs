@@ -159,7 +159,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             return;
         }
 
-        ReadOnlySpan<byte> name = default;
+        ReadOnlySpan<byte> name = default, protocols = default;
         if (Frontend.NeedsServerName)
         {
             var received = Sockets.Peek(Client.Fd, Loop.Memory.Input, Loop.Memory.BufferSize);
@@ -171,21 +171,21 @@ internal sealed class TcpSession : Session, IExchangeOwner
             }
 
             // If the client has closed or the buffer is full, decide with the data received so far.
-            var hello = ClientHello.Read(new ReadOnlySpan<byte>(Loop.Memory.Input, received), out name);
+            var hello = ClientHello.Read(new ReadOnlySpan<byte>(Loop.Memory.Input, received), out name, out protocols);
             FirstBytes = (received > 0, hello == PrefaceState.Complete);
             if (hello == PrefaceState.Incomplete && received > 0 && received < Loop.Memory.BufferSize && !Client.HungUp)
                 return;
             if (hello != PrefaceState.Complete)
-                name = default;
+                name = protocols = default;
         }
 
-        Admit(name);
+        Admit(name, protocols);
     }
 
     /// <summary>Applies the frontend's limits and rules, once the client address and any required server name are known.</summary>
-    private void Admit(ReadOnlySpan<byte> name)
+    private void Admit(ReadOnlySpan<byte> name, ReadOnlySpan<byte> protocols = default)
     {
-        if (!TryAdmit(name))
+        if (!TryAdmit(name, protocols))
         {
             RejectOrTarpit();
             return;

@@ -26,6 +26,7 @@ internal static class ConditionTable
         ["url-param"] = "query",
         ["req.ssl-sni"] = "sni",
         ["req-ssl-sni"] = "sni",
+        ["req.ssl-alpn"] = "alpn",
     };
 
     public static ImmutableArray<Entry> Entries { get; } =
@@ -134,6 +135,11 @@ internal static class ConditionTable
             "Compares the server name in the ClientHello, in connection-rules of mode tcp.",
             "sni-end .example.com",
             call => call.Text(HttpSubject.ServerName, ignoreCase: true)),
+        new(
+            "alpn[-MATCH] PROTOCOL...",
+            "Compares each protocol that the ClientHello offers, in connection-rules of mode tcp.",
+            "alpn acme-tls/1",
+            call => call.Text(HttpSubject.Alpn)),
         new(
             "ssl-hello",
             "Tests whether the client starts with a TLS ClientHello, in connection-rules of mode tcp.",

@@ -17,8 +17,8 @@ internal static class RuleReader
     /// <exception cref="FormatException">The condition is not available at this stage.</exception>
     public static void ValidateConditionScope(HttpCondition condition, RuleKind kind)
     {
-        var needsMessage = condition is HttpCondition.Text { Subject: not HttpSubject.ServerName } or HttpCondition.Tls
-            or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") };
+        var needsMessage = condition is HttpCondition.Text { Subject: not (HttpSubject.ServerName or HttpSubject.Alpn) }
+            or HttpCondition.Tls or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") };
         var needsRequest = condition is HttpCondition.Percent { Key: not "%[src]" }
             or HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url or HttpSubject.Method or HttpSubject.Host }
             or HttpCondition.Text { Subject: HttpSubject.Cookie or HttpSubject.Query or HttpSubject.QueryParameter };
@@ -26,6 +26,8 @@ internal static class RuleReader
             throw new FormatException("status: available only in response-rules");
         if (condition is HttpCondition.Text { Subject: HttpSubject.ServerName } && kind != RuleKind.Connection)
             throw new FormatException("sni: available only in connection-rules of mode tcp; in rules, use host or ssl-fc-sni");
+        if (condition is HttpCondition.Text { Subject: HttpSubject.Alpn } && kind != RuleKind.Connection)
+            throw new FormatException("alpn: available only in connection-rules of mode tcp");
         if (condition is HttpCondition.FirstBytes && kind != RuleKind.Connection)
             throw new FormatException("ssl-hello and req-content: available only in connection-rules of mode tcp");
         if (needsMessage && kind is RuleKind.Connection or RuleKind.HttpConnection)

@@ -15,6 +15,7 @@ internal static class ClientHello
     private const byte Handshake = 22;
     private const byte ClientHelloType = 1;
     private const ushort ServerNameExtension = 0;
+    private const ushort AlpnExtension = 16;
 
     // RFC 8446 section 5.1: a record has at most 2^14 bytes. Anything longer is not TLS.
     private const int MaxRecordLength = 1 << 14;
@@ -22,9 +23,13 @@ internal static class ClientHello
     /// <summary>Reads the server name.</summary>
     /// <param name="name">Empty if the client sends none.</param>
     /// <returns><see cref="PrefaceState.Invalid"/> if the input is not a ClientHello in a single record.</returns>
-    public static PrefaceState Read(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> name)
+    public static PrefaceState Read(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> name) => Read(bytes, out name, out _);
+
+    /// <summary>Reads the server name and the offered protocols (RFC 7301 section 3.1).</summary>
+    /// <param name="protocols">The input for <see cref="TryReadProtocol"/>; empty if the client offers none.</param>
+    public static PrefaceState Read(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> protocols)
     {
-        name = default;
+        name = protocols = default;
         if (bytes.Length > 0 && bytes[0] != Handshake)
             return PrefaceState.Invalid;
         if (bytes.Length > 1 && bytes[1] != 3)
@@ -49,7 +54,29 @@ internal static class ClientHello
             return PrefaceState.Complete;
         if (!hello.TryReadVector(2, out var extensions))
             return PrefaceState.Invalid;
+        protocols = FindProtocols(extensions);
         return FindServerName(extensions, out name);
+    }
+
+    /// <summary>Removes the first name from a list of protocols. Returns false at the end of the list or at a truncated name.</summary>
+    public static bool TryReadProtocol(scoped ref ReadOnlySpan<byte> protocols, out ReadOnlySpan<byte> protocol)
+    {
+        if (!new Cursor(protocols).TryReadVector(1, out protocol))
+            return false;
+        protocols = protocols[(1 + protocol.Length)..];
+        return true;
+    }
+
+    private static ReadOnlySpan<byte> FindProtocols(ReadOnlySpan<byte> extensions)
+    {
+        var list = new Cursor(extensions);
+        while (list.TryReadUInt16(out var type) && list.TryReadVector(2, out var body))
+        {
+            if (type == AlpnExtension)
+                return new Cursor(body).TryReadVector(2, out var protocols) ? protocols : default;
+        }
+
+        return default;
     }
 
     private static PrefaceState FindServerName(ReadOnlySpan<byte> extensions, out ReadOnlySpan<byte> name)

@@ -16,7 +16,7 @@ internal sealed class ConnectionRules
     {
         _rules = [.. rules.Select(rule => new CompiledRule(rule, loop))];
         NeedsServerName = rules.SelectMany(rule => rule.When?.Leaves ?? [])
-            .Any(leaf => leaf is HttpCondition.Text { Subject: HttpSubject.ServerName } or HttpCondition.FirstBytes);
+            .Any(leaf => leaf is HttpCondition.Text { Subject: HttpSubject.ServerName or HttpSubject.Alpn } or HttpCondition.FirstBytes);
     }
 
     /// <summary>True if a rule tests the client's first bytes, such as the server name in the ClientHello.</summary>
@@ -30,10 +30,16 @@ internal sealed class ConnectionRules
     /// <param name="name">The TLS server name; empty if unknown.</param>
     /// <param name="backend">Set if a rule selects a backend, otherwise unchanged.</param>
     /// <param name="trace">Makes this a dry run without side effects, and receives each rule that applies.</param>
+    /// <param name="protocols">The protocols that the ClientHello offers.</param>
     /// <returns>False if the client is rejected.</returns>
-    public bool TryAdmit(Session session, ReadOnlySpan<byte> name, ref LoopBackend? backend, Action<HttpRule>? trace = null)
+    public bool TryAdmit(
+        Session session,
+        ReadOnlySpan<byte> name,
+        ref LoopBackend? backend,
+        Action<HttpRule>? trace = null,
+        ReadOnlySpan<byte> protocols = default)
     {
-        var view = new MessageView(name, null!, null, 0, session, null);
+        var view = new MessageView(name, null!, null, 0, session, null) { OfferedProtocols = protocols };
         var isAllowed = false;
         foreach (var rule in _rules)
         {

@@ -49,6 +49,9 @@ internal readonly ref struct MessageView(
 
     public (bool Exist, bool IsClientHello) FirstBytes => session.FirstBytes;
 
+    /// <summary>The ALPN list of the ClientHello. Available only to connection rules.</summary>
+    public ReadOnlySpan<byte> OfferedProtocols { get; init; }
+
     /// <summary>The request's path as the client or a rule wrote it.</summary>
     public ReadOnlySpan<byte> RawPath => changes is { HasTarget: true } ? changes.Path : Request!.Path(Bytes);
 

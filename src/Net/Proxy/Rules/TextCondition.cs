@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Matching;
+using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Rules;
@@ -73,6 +74,7 @@ internal sealed class TextCondition : CompiledCondition
             || (message.TryGetNormalizedVariable(_name, out var normalized) && _asWritten.Matches(normalized)),
         HttpSubject.ServerName => MatchesServerName(message.Bytes),
         HttpSubject.TerminatedServerName => MatchesServerName(message.TlsServerName),
+        HttpSubject.Alpn => MatchesProtocol(message.OfferedProtocols),
         HttpSubject.User => !message.User.IsEmpty && _asWritten.Matches(message.User),
         HttpSubject.Cookie => MatchesCookie(message),
         HttpSubject.Query => message.Request is not null && MatchesQuery(message),
@@ -82,6 +84,17 @@ internal sealed class TextCondition : CompiledCondition
 
     private bool MatchesServerName(ReadOnlySpan<byte> name) =>
         !name.IsEmpty && (_asWritten.Matches(name) || (name[^1] == '.' && _asWritten.Matches(name.TrimEnd((byte)'.'))));
+
+    private bool MatchesProtocol(ReadOnlySpan<byte> protocols)
+    {
+        while (ClientHello.TryReadProtocol(ref protocols, out var protocol))
+        {
+            if (_asWritten.Matches(protocol))
+                return true;
+        }
+
+        return false;
+    }
 
     private bool MatchesCookie(in MessageView message)
     {

@@ -34,6 +34,7 @@ public sealed class RuleSyntaxTests
     [InlineData("set-path %[path,lowr]", "lowr: unknown converter; did you mean lower?")]
     [InlineData("redirect schema https", "schema: unexpected word; did you mean scheme?")]
     [InlineData("reject", "reject: available only in connection-rules")]
+    [InlineData("deny if { req.ssl_alpn h2 }", "alpn: available only in connection-rules of mode tcp")]
     [InlineData("return 200 file /a", "the content type is missing")]
     [InlineData("return 200 text/html file /dev/zero", "exceeds 1 MB")]
     [InlineData("basic-auth staf", "did you mean staff?")]

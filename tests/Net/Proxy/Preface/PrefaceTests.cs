@@ -140,6 +140,34 @@ public sealed class PrefaceTests
         client.Expect("ready");
     }
 
+    [Theory]
+    [InlineData("acme-tls/1", "shop")]
+    [InlineData("h2,acme-tls/1", "shop")]
+    [InlineData("h2,acme-tls/10", "app")]
+    [InlineData("", "app")]
+    public async Task Rule_compares_each_offered_protocol(string offered, string backend)
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        var isAcme = new HttpCondition.Text(HttpSubject.Alpn, "", HttpMatch.Exact, ["acme-tls/1"], false);
+        var listeners = NamedBackends(plane, rules: [new HttpRule(isAcme, new HttpAction.UseBackend("shop"))]);
+        using var client = plane.Connect();
+        client.Send(await HelloOf("other.test", offered.Split(',', StringSplitOptions.RemoveEmptyEntries)));
+        using var server = Accept(listeners[backend]);
+
+        server.SendText("ready");
+        client.Expect("ready");
+    }
+
+    [Fact]
+    public void Truncated_protocol_ends_the_list()
+    {
+        var protocols = "\u0002h2\u0008http"u8;
+
+        Assert.True(ClientHello.TryReadProtocol(ref protocols, out var first));
+        Assert.Equal("h2", Encoding.ASCII.GetString(first));
+        Assert.False(ClientHello.TryReadProtocol(ref protocols, out _));
+    }
+
     [Fact]
     public void Client_that_waits_for_the_server_to_speak_goes_to_the_default_backend()
     {
@@ -205,11 +233,16 @@ public sealed class PrefaceTests
         return listeners;
     }
 
-    private static async Task<byte[]> HelloOf(string name)
+    private static async Task<byte[]> HelloOf(string name, params string[] protocols)
     {
         var recorder = new MemoryStream();
         using var tls = new SslStream(recorder);
-        await Assert.ThrowsAnyAsync<Exception>(() => tls.AuthenticateAsClientAsync(name));
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = name,
+            ApplicationProtocols = [.. protocols.Select(protocol => new SslApplicationProtocol(protocol))],
+        };
+        await Assert.ThrowsAnyAsync<Exception>(() => tls.AuthenticateAsClientAsync(options));
         var all = recorder.ToArray();
         return all[..(5 + (all[3] << 8) + all[4])];
     }
