@@ -26,6 +26,18 @@ public sealed class KeepalivedFidelityTests
     public void Nopreempt_needs_state_backup(string state, bool preempts) =>
         Assert.Equal(preempts, Assert.Single(ImportRun.Of(Instance($"state {state}\nnopreempt")).AssertValid().Vips).Preempt);
 
+    [Theory]
+    [InlineData("notify_master /bin/true\nnotify_master /bin/false", "/bin/true", "/bin/false")]
+    [InlineData("track_process { p }\n}\nvrrp_track_process p {\nprocess first\nprocess second", "first", "second")]
+    public void First_of_two_lines_applies_where_keepalived_ignores_the_second(string lines, string kept, string ignored)
+    {
+        var import = ImportRun.Of(Instance(lines));
+
+        Assert.Contains(kept, import.Text);
+        Assert.DoesNotContain(ignored, import.Text);
+        Assert.Single(import.Warnings, warning => warning.Contains("only the first", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Preempt_overrides_an_earlier_nopreempt() =>
         Assert.True(Assert.Single(ImportRun.Of(Instance("nopreempt\npreempt")).AssertValid().Vips).Preempt);

@@ -23,6 +23,23 @@ internal static class KeepalivedDifferences
         return kept.ToImmutable();
     }
 
+    /// <summary>A repeated setting usually overrides the earlier one, but of some settings keepalived keeps the first.</summary>
+    public static ImmutableArray<KeepalivedBlock> WithoutIgnoredRepetitions(
+        Statement head, ImmutableArray<KeepalivedBlock> contents, ImportWarnings warnings)
+    {
+        var seen = new HashSet<string>();
+        var isIgnored = contents.ToLookup(inner => KeepsFirst(head.Keyword, inner.Keyword) && !seen.Add(inner.Keyword));
+        foreach (var ignored in isIgnored[true])
+            warnings.NeedsAction(ignored.Head, "not imported: keepalived also uses only the first of these lines. Remove one.");
+        return [.. isIgnored[false]];
+
+        static bool KeepsFirst(string block, string keyword) => (block, keyword)
+            is (_, "notify" or "notify_master" or "notify_backup" or "notify_fault" or "notify_stop" or "notify_up" or "notify_down")
+            or ("vrrp_sync_group", "group")
+            or ("vrrp_track_process" or "vrrp_track_file" or "track_file", "process" or "file" or "weight")
+            or ("DNS_CHECK", "name");
+    }
+
     /// <summary>Call this after the translation, because only translated lines are affected.</summary>
     public static void Report(ImmutableArray<KeepalivedBlock> blocks, ImportWarnings warnings)
     {

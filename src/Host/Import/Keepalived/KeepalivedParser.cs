@@ -65,7 +65,7 @@ internal sealed class KeepalivedParser
                 continue;
             }
 
-            blocks.Add(new KeepalivedBlock(head, ParseBlocks()));
+            blocks.Add(new KeepalivedBlock(head, KeepalivedDifferences.WithoutIgnoredRepetitions(head, ParseBlocks(), _warnings)));
             if (_position < _tokens.Count)
                 _position++;
             else
