@@ -8,7 +8,10 @@ using System.Text;
 
 namespace HaActors.Lab.Tests.Import;
 
-/// <summary>A client request, parsed from a line <c># ask METHOD URL [FIELD: VALUE | …] [from ADDRESS]</c> of a test case.</summary>
+/// <summary>
+/// A client request, parsed from a line of a test case:
+/// <c># ask METHOD URL [FIELD: VALUE | …] [from ADDRESS] [certificate NAME] [alpn PROTOCOL,…]</c>.
+/// </summary>
 /// <param name="Method">The HTTP method, or STALL to leave the request head unfinished.</param>
 /// <param name="From">The client's address.</param>
 internal sealed record CaseRequest(string Line, string Method, Uri Url, string[] Fields, IPAddress From)
@@ -19,13 +22,30 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
     private static readonly string[] IgnoredHeaders =
         ["date", "connection", "keep-alive", "content-length", "transfer-encoding", "cache-control"];
 
+    /// <summary>The name of the client's certificate in <see cref="CaseCertificates"/>; null for none.</summary>
+    public string? Certificate { get; private init; }
+
+    private string[] Protocols { get; init; } = [];
+
     public static CaseRequest Parse(string line)
     {
-        var (asked, from) = line.Split(" from ") is [var before, var address]
-            ? (before, IPAddress.Parse(address))
-            : (line, IPAddress.Loopback);
+        var asked = line;
+        var protocols = TakeLast("alpn")?.Split(',') ?? [];
+        var certificate = TakeLast("certificate");
+        var from = IPAddress.Parse(TakeLast("from") ?? "127.0.0.1");
         var words = asked.Split(' ', 5);
-        return new CaseRequest(line, words[2], new Uri(words[3]), words.Length > 4 ? words[4].Split(" | ") : [], from);
+        return new CaseRequest(line, words[2], new Uri(words[3]), words.Length > 4 ? words[4].Split(" | ") : [], from)
+        {
+            Certificate = certificate,
+            Protocols = protocols,
+        };
+
+        string? TakeLast(string option)
+        {
+            var parts = asked.Split($" {option} ");
+            asked = parts[0];
+            return parts.ElementAtOrDefault(1);
+        }
     }
 
     /// <summary>
@@ -33,7 +53,7 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
     /// received. The body of a proxy's built-in error page is omitted.
     /// </summary>
     /// <param name="port">The loopback port to use instead of the URL's address, or null if no public listener exists.</param>
-    public string Send(int? port)
+    public string Send(int? port, SslStreamCertificateContext? certificate)
     {
         if (port is null)
             return "closed";
@@ -54,7 +74,7 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
         var bytes = new MemoryStream();
         try
         {
-            (stream as SslStream)?.AuthenticateAsClient(TlsOptions());
+            (stream as SslStream)?.AuthenticateAsClient(TlsOptions(certificate));
             stream.Write(Encoding.ASCII.GetBytes(head + (Method == "STALL" ? "" : "Connection: close\r\n\r\n")));
             stream.CopyTo(bytes);
         }
@@ -67,9 +87,16 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
     }
 
     /// <summary>A fragment in the URL names the only cipher suite to offer, which also determines the TLS version.</summary>
-    private SslClientAuthenticationOptions TlsOptions() => Url.Fragment is ['#', .. var cipher] && OperatingSystem.IsLinux()
-        ? new() { TargetHost = Url.Host, CipherSuitesPolicy = new CipherSuitesPolicy([Enum.Parse<TlsCipherSuite>(cipher)]) }
-        : new() { TargetHost = Url.Host };
+    private SslClientAuthenticationOptions TlsOptions(SslStreamCertificateContext? certificate) => new()
+    {
+        TargetHost = Url.Host,
+        AllowTlsResume = false,
+        ClientCertificateContext = certificate,
+        ApplicationProtocols = [.. Protocols.Select(name => new SslApplicationProtocol(name))],
+        CipherSuitesPolicy = Url.Fragment is ['#', .. var cipher] && OperatingSystem.IsLinux()
+            ? new CipherSuitesPolicy([Enum.Parse<TlsCipherSuite>(cipher)])
+            : null,
+    };
 
     /// <summary>Decodes a chunked gzip response, because compressed output differs between libraries.</summary>
     private static byte[] Decompress(byte[] response)

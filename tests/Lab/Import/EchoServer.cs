@@ -1,18 +1,22 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Text;
 
 namespace HaActors.Lab.Tests.Import;
 
-/// <summary>A web server that responds with its name and the request that it received.</summary>
+/// <summary>A web server that responds with its name and the request that it received. The status of /missing is 404.</summary>
 internal sealed class EchoServer : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly string _name;
+    private readonly SslServerAuthenticationOptions? _tls;
 
-    public EchoServer(string name)
+    /// <param name="tls">Null for plain HTTP.</param>
+    public EchoServer(string name, SslServerAuthenticationOptions? tls)
     {
-        _name = name;
+        (_name, _tls) = (name, tls);
         _listener.Start();
         _ = AcceptAsync();
     }
@@ -39,21 +43,25 @@ internal sealed class EchoServer : IDisposable
         using var owned = client;
         try
         {
-            using var reader = new StreamReader(client.GetStream(), Encoding.ASCII);
+            await using Stream stream = _tls is null ? client.GetStream() : new SslStream(client.GetStream());
+            if (stream is SslStream secure)
+                await secure.AuthenticateAsServerAsync(_tls!);
+            using var reader = new StreamReader(stream, Encoding.ASCII);
             while (await reader.ReadLineAsync() is { } line)
             {
                 var fields = new List<string>();
                 while (await reader.ReadLineAsync() is { Length: > 0 } field)
                     fields.Add(field);
                 var body = $"{_name}\n{line}\n{CaseRequest.NormalizeHeaders(fields)}\n";
-                await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
-                    $"HTTP/1.1 200 OK\r\nX-Server: {_name}\r\nServer: echo\r\nContent-Type: text/plain\r\nX-Powered-By: echo\r\n"
+                var status = line.Contains(" /missing ", StringComparison.Ordinal) ? "404 Not Found" : "200 OK";
+                await stream.WriteAsync(Encoding.ASCII.GetBytes(
+                    $"HTTP/1.1 {status}\r\nX-Server: {_name}\r\nServer: echo\r\nContent-Type: text/plain\r\nX-Powered-By: echo\r\n"
                     + $"Content-Length: {body.Length}\r\n\r\n{(line.StartsWith("HEAD", StringComparison.Ordinal) ? "" : body)}"));
                 if (fields.Contains("Connection: close", StringComparer.OrdinalIgnoreCase))
                     return;
             }
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or AuthenticationException)
         {
             // The proxy closed the connection.
         }

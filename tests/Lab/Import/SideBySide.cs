@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.Security;
+using System.Security.Authentication;
 using System.Text.RegularExpressions;
 using HaActors.Actors.Traffic.Backends;
 using HaActors.Host.Config;
@@ -13,7 +15,8 @@ namespace HaActors.Lab.Tests.Import;
 
 /// <summary>
 /// Runs one HAProxy configuration in Debian's HAProxy and, after import, in our data plane, with the same servers. The file may use any
-/// addresses: each bind port and server address is replaced by a loopback endpoint.
+/// addresses: each bind port and server address is replaced by a loopback endpoint. /etc/pki/ stands for the folder of
+/// <see cref="CaseCertificates"/>.
 /// </summary>
 internal sealed partial class SideBySide : IDisposable
 {
@@ -22,11 +25,22 @@ internal sealed partial class SideBySide : IDisposable
     private readonly Dictionary<int, int> _haproxyPorts = [];
     private readonly Dictionary<int, int> _dataPlanePorts = [];
     private readonly DataPlane _plane = new(1);
+    private readonly CaseCertificates _certificates = new();
 
     public SideBySide(string text)
     {
         var pem = _haproxy.Write("site.pem", File.ReadAllText(_haproxy.CertificateFile) + "\n" + File.ReadAllText(_haproxy.KeyFile));
         text = text.Replace("/etc/haproxy/site.pem", pem).Replace("/etc/haproxy/", _haproxy.Folder + "/");
+        text = text.Replace("/etc/pki/", _certificates.Folder + "/");
+        foreach (Match server in TlsServer().Matches(text))
+        {
+            _servers[server.Groups[1].Value] = new EchoServer(server.Groups[1].Value, new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = _certificates[server.Groups[2].Value],
+                EnabledSslProtocols = server.Groups[3].Success ? Enum.Parse<SslProtocols>(server.Groups[3].Value) : SslProtocols.None,
+            });
+        }
+
         foreach (Match file in EmbeddedFile().Matches(text))
         {
             _haproxy.Write(
@@ -36,7 +50,7 @@ internal sealed partial class SideBySide : IDisposable
                     .ReplaceLineEndings(file.Groups[1].Value.EndsWith(".http", StringComparison.Ordinal) ? "\r\n" : "\n"));
         }
 
-        StartHaproxy(text);
+        StartHaproxy(RemovedKeyword().Replace(text, "    "));
         Warnings = StartDataPlane(_haproxy.Write("haproxy.cfg", text));
     }
 
@@ -49,8 +63,9 @@ internal sealed partial class SideBySide : IDisposable
         var port = _haproxyPorts[request.Url.Port];
         // Rules may put the port in the response, and the import only knows the port written in the file.
         var ours = _dataPlanePorts.TryGetValue(request.Url.Port, out var own) ? own : (int?)null;
-        return (request.Send(port).Replace($"{port}", $"{request.Url.Port}"),
-            request.Send(ours).Replace($"{ours ?? -1}", $"{request.Url.Port}"));
+        var certificate = request.Certificate is { } name ? _certificates[name] : null;
+        return (request.Send(port, certificate).Replace($"{port}", $"{request.Url.Port}"),
+            request.Send(ours, certificate).Replace($"{ours ?? -1}", $"{request.Url.Port}"));
     }
 
     public void Dispose()
@@ -59,6 +74,7 @@ internal sealed partial class SideBySide : IDisposable
         _haproxy.Dispose();
         foreach (var server in _servers.Values)
             server.Dispose();
+        _certificates.Dispose();
     }
 
     private void StartHaproxy(string text)
@@ -77,7 +93,7 @@ internal sealed partial class SideBySide : IDisposable
     private IPEndPoint EndpointOf(string address)
     {
         if (!_servers.TryGetValue(address, out var server))
-            _servers[address] = server = new EchoServer(address);
+            _servers[address] = server = new EchoServer(address, tls: null);
         return server.Endpoint;
     }
 
@@ -121,6 +137,14 @@ internal sealed partial class SideBySide : IDisposable
 
     [GeneratedRegex(@"(?m)^(\s*server\s+\S+\s+)([0-9.]+:\d+)")]
     private static partial Regex Server();
+
+    /// <summary>Matches <c>#tls ADDRESS:PORT CERTIFICATE [VERSION]</c>, which makes a server use TLS.</summary>
+    [GeneratedRegex(@"(?m)^#tls (\S+) (\S+)(?: (\S+))?$")]
+    private static partial Regex TlsServer();
+
+    /// <summary>Matches a line that HAProxy no longer accepts, up to its equivalent in a comment: <c>LINE # now: LINE</c>.</summary>
+    [GeneratedRegex("(?m)^.* # now: ")]
+    private static partial Regex RemovedKeyword();
 
     /// <summary>Matches a file embedded in a test case: <c>#file NAME</c> followed by lines that begin with <c>#|</c>.</summary>
     [GeneratedRegex(@"(?m)^#file (\S+)\n((?:#\|.*\n)+)")]

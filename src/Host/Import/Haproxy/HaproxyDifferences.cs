@@ -16,7 +16,7 @@ internal static partial class HaproxyDifferences
         {
             foreach (var line in section.Lines.Prepend(section.Head))
                 ReportLine(line, section, warnings);
-            if (section.IsHttp && section.Lines.FirstOrDefault(SuggestsForwardProxy) is { } hint)
+            if (section.IsHttp && section.Lines.Prepend(section.Head).FirstOrDefault(SuggestsForwardProxy) is { } hint)
                 warnings.BuiltIn(hint, "CONNECT gets status 501, and absolute URIs become paths. Use mode tcp for forward proxies.");
             foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
                 ReportTls(bind, section, global, warnings);
@@ -30,6 +30,8 @@ internal static partial class HaproxyDifferences
 
     private static void ReportLine(Statement line, HaproxySection section, ImportWarnings warnings)
     {
+        if (section.IsHttp && SendsLatin1(line))
+            warnings.Changed(line, $"{line}", "characters outside ASCII are sent as Latin-1, not as UTF-8. Use ASCII.");
         switch (line.Keyword)
         {
             case "frontend" or "backend" or "listen" or "server" when line[1].Length > 0 && ImportNames.Sanitize(line[1]) != line[1]:
@@ -52,9 +54,20 @@ internal static partial class HaproxyDifferences
         static bool IsHash(Statement balance) => balance[1].Split('(')[0] is "source" or "uri" or "hdr" or "hash";
     }
 
-    /// <summary>True if the line tests for CONNECT, or has the usual port of Squid or Privoxy.</summary>
+    /// <summary>True if an action has characters outside ASCII anywhere but in a response body.</summary>
+    private static bool SendsLatin1(Statement line) =>
+        line.Keyword is "http-request" or "http-response" or "http-after-response" or "redirect"
+        && line.Words.TakeWhile(word => word is not ("if" or "unless"))
+            .Where((_, i) => i > 0 && line[i - 1] is not ("string" or "lf-string" or "file"))
+            .Any(word => word.AsSpan().ContainsAnyInRange('\x80', '\xff'));
+
+    /// <summary>True if the line has the method, a header, an absolute URI, the name or the usual port of a forward proxy.</summary>
     private static bool SuggestsForwardProxy(Statement line) =>
         line.Words.Any(word => word.TrimStart('!') == "METH_CONNECT" || (word == "CONNECT" && line.Words.Contains("method")))
+        || line.Words.Any(word => word.TrimStart('!') == "HTTP_URL_ABS" || ProxyHeader().IsMatch(word))
+        || (line.Words is ["option", "httpchk", ..] or ["http-check", "send", ..]
+            && line.Words.Any(word => word == "CONNECT" || word.StartsWith("http://", StringComparison.Ordinal)))
+        || (line.Keyword is "frontend" or "backend" or "listen" or "server" && ProxyName().IsMatch($"{line[1]} {line[2]}"))
         || (line.Keyword is "bind" or "server" && line[line.Keyword == "bind" ? 1 : 2].Split(':')[^1] is "3128" or "8118");
 
     private static void ReportTls(Statement bind, HaproxySection section, Statement[] global, ImportWarnings warnings)
@@ -86,6 +99,14 @@ internal static partial class HaproxyDifferences
 
     [GeneratedRegex(@"^(?:(?:path|pathq|url|base)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:,|$)|replace-(?:path|pathq|uri)$)")]
     private static partial Regex PathTest();
+
+    [GeneratedRegex(@"\bproxy-(?:authorization|authenticate|connection)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex ProxyHeader();
+
+    [GeneratedRegex(
+        @"squid|privoxy|polipo|tinyproxy|3proxy|proxies|(?:forward|egress|outbound)[-_.]?proxy|(?<![a-z])tor(?![a-z])",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex ProxyName();
 
     [GeneratedRegex(@"(?:^|[:, ])(?:k?(?:DHE?|EDH)|HIGH|ALL|DEFAULT)\b")]
     private static partial Regex DheCipher();

@@ -58,7 +58,11 @@ internal static class HaproxyImport
         if (backends[true].Any() && !backends[false].Any())
         {
             var mode = section.Head.Rewrite("mode", "http").Consume();
-            return section with { Lines = [.. section.Lines.Where(line => !HaproxyAudit.IsIgnored(line, section)), mode] };
+
+            // HAProxy applies the frontend's HTTP timeouts once the backend has made the connection an HTTP one.
+            var lines = section.Lines.Where(line => line.Words is ["timeout", "http-request" or "http-keep-alive", ..]
+                || !HaproxyAudit.IsIgnored(line, section));
+            return section with { Lines = [.. lines, mode] };
         }
 
         foreach (var backend in backends[true])

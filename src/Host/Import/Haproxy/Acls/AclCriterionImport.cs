@@ -151,12 +151,14 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             // Without HTTP, the name is read from the ClientHello, which may be too large to inspect. That is not enough for a guard.
             case "ssl_fc_sni" when facts is { IsHttp: false, IsTls: true } && !IsGuard && converters.IsEmpty:
                 return TranslateText(new SampleLocation("sni"), match, patterns, test);
+            case "ssl_fc_alpn" when facts is { IsHttp: false, IsTls: true } && !IsGuard && converters.IsEmpty && match != "bool":
+                return TranslateNegotiatedProtocol(match, patterns, test);
             case "cook_cnt" when isNumber && fetch.Arguments.Length == 1:
                 var exists = TryTranslate(new Sample(fetch with { Name = "cook" }, []), "found", [], test);
                 return exists is null ? null : TranslateZeroTest(values, exists);
 
             // These fetches read the payload, which is decrypted if the frontend terminates TLS.
-            case "req.len" or "req.ssl_hello_type" or "req.ssl_sni" when facts.IsHttp || facts.IsTls == true:
+            case "req.len" or "req.ssl_hello_type" or "req.ssl_sni" or "req.ssl_alpn" when facts.IsHttp || facts.IsTls == true:
                 return null;
             case "req.len" when isNumber:
                 return TranslateZeroTest(values, test([new AclLine("req-content", false, [])]));
@@ -192,6 +194,25 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         match == "found" && shape is { Subject: "path" or "url" or "method", Begin: "^" }
             ? Formula.True
             : shape.ToAclLines(match, patterns) is { } lines ? test(lines) : null;
+
+    /// <summary>The handshake selects the first protocol of the <c>bind</c> line that the client offers.</summary>
+    private Formula? TranslateNegotiatedProtocol(
+        string match, ImmutableArray<AclPattern> patterns, Func<ImmutableArray<AclLine>, Formula> test)
+    {
+        var (selected, offersEarlier) = (Formula.False, Formula.False);
+        foreach (var protocol in facts.Protocols)
+        {
+            if (ConstantMatcher.Evaluate(protocol, match, patterns) is not { } matches)
+                return null;
+            var offers = test([new AclLine("alpn", false, [protocol])]);
+            if (matches)
+                selected = Formula.Or(selected, Formula.And(offers, Formula.Not(offersEarlier)));
+            else
+                offersEarlier = Formula.Or(offersEarlier, offers);
+        }
+
+        return selected;
+    }
 
     private static Formula? TranslateRate(string criterion, string comparison, int limit, Func<ImmutableArray<AclLine>, Formula> test) =>
         comparison switch

@@ -18,6 +18,9 @@ internal sealed record FrontendFacts(
     Func<string, string?> BackendName, Func<string> ClosedBackend, IReadOnlyDictionary<string, ImmutableArray<ImportedUser>> Userlists,
     ImportedVariables Variables, RateImport Rates, HashSet<string> StaleSamples, Func<string, IEnumerable<string>, string> WriteUserlist)
 {
+    /// <summary>The ALPN protocols of the binds, in order of preference.</summary>
+    public ImmutableArray<string> Protocols { get; init; } = [];
+
     /// <summary>
     /// Returns the value of a sample that is the same for all connections, or null if it is not known. Booleans are 1 and 0.
     /// </summary>

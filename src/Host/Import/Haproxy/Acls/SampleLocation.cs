@@ -41,7 +41,7 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
     /// <summary>Locates a cookie's value, which also ends at a comma.</summary>
     public static SampleLocation Cookie(string name) => new("hdr(cookie)", $@"(?:^|;\s*){Regex.Escape(name)}=", "[^;]", @"\s*(?:;|$)");
 
-    public static SampleLocation Parameter(string name) => new("url", $"[?&;]{Regex.Escape(name)}=", "[^&;#]", "(?:[&;#]|$)");
+    public static SampleLocation Parameter(string name) => new("url", $@"\?(?:.*[?&;])?{Regex.Escape(name)}=", "[^&;#]", "(?:[&;#]|$)");
 
     /// <summary>Returns ACL lines that match any of the patterns; null if they cannot be expressed.</summary>
     /// <param name="match">A match method of <c>-m</c>.</param>
@@ -87,8 +87,10 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
             }
         }
 
-        // HTTP headers contain no characters above 0xFF, and an ACL line cannot hold both kinds of quotes in a row.
-        return lines.All(line => line.Values.All(value => value.All(character => character <= 0xFF))) ? lines : null;
+        // HAProxy compares the bytes of the file, usually UTF-8. ACLs compare Latin-1, except for literal paths and URLs.
+        return lines.All(line => line.Values.All(value => value.All(character => character <= MaxCharacter(line)))) ? lines : null;
+
+        static int MaxCharacter(AclLine line) => line is { Subject: "path" or "url", MatchSuffix: not "-reg" } ? 0xFF : 0x7F;
     }
 
     private string CriterionFor(string kind) => Subject.IndexOf('(') is > 0 and var at ? Subject.Insert(at, kind) : Subject + kind;

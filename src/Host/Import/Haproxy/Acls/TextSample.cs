@@ -16,6 +16,7 @@ internal static class TextSample
         var shape = (fetch.Name, fetch.Arguments.Length) switch
         {
             ("req.ssl_sni", 0) when !isHttp => new SampleLocation("sni"),
+            ("req.ssl_alpn", 0) when !isHttp => new SampleLocation("alpn"),
             _ when !isHttp => null,
             ("path" or "url" or "method", 0) => new SampleLocation(fetch.Name),
             ("ssl_fc_sni", 0) => new SampleLocation("ssl-fc-sni"),

@@ -72,7 +72,7 @@ internal static class ActionImport
         if (name.StartsWith("replace-", StringComparison.Ordinal) && (name is "replace-header" or "replace-value" ? 2 : 1) is var at
             && at < words.Length)
         {
-            words = words.SetItem(at, PosixClasses.Expand(words[at]));
+            words = [.. words[..at], PosixClasses.Expand(words[at]), .. words[(at + 1)..].Select(FormatImport.DecodeReplacement)];
         }
 
         var action = name switch

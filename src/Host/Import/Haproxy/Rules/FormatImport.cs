@@ -9,6 +9,12 @@ namespace HaActors.Host.Import.Haproxy.Rules;
 /// <summary>Converts strings in HAProxy's log format (HAProxy manual, section 8.2.6) to HaActors format strings.</summary>
 internal sealed partial class FormatImport(FrontendFacts facts, string backend, bool isResponse)
 {
+    private const string PlaceholderPattern =
+        @"%%|%(?:\{(?<flags>[^}]*)\})?(?:\[(?<sample>(?:[^\[\]""]|""[^""]*""|\[[^\]]*\])*)\]|(?<name>[A-Za-z]+))";
+
+    // In a replacement (HAProxy's exp_replace), \xNN is a byte and a backslash escapes any other character except a group's number.
+    private const string EscapePattern = @"\\(?:x(?<hex>[0-9A-Fa-f]{2})|[^0-9])";
+
     private static readonly Dictionary<string, string> Variables = new()
     {
         ["ci"] = "src",
@@ -57,6 +63,11 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         return whole.Any(character => character is < ' ' or '\x7f' or > '\xff') || LonePercent().IsMatch(whole) ? null : whole;
     }
 
+    /// <summary>Decodes <c>\xNN</c> in the text of a <c>replace-</c> action. Rules support its other escapes.</summary>
+    public static string DecodeReplacement(string format) => PlaceholderOrEscape().Replace(format, match => match.Value is ['\\', 'x', ..]
+        ? Decode(match) switch { '\\' => @"\\", '%' => "%%", var character => $"{character}" }
+        : match.Value);
+
     /// <summary>Converts a sample expression to a format string; null if there is no equivalent.</summary>
     public string? TranslateSample(string expression)
     {
@@ -89,19 +100,37 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         var converters = sample.Converters.Select(converter => converter.Name switch
         {
             "host_only" => "field(1,:)",
-            "regsub" => PosixClasses.Expand(converter.ToString()),
+            "regsub" => TranslateSubstitution(converter),
             _ => converter.ToString(),
-        });
+        }).ToArray();
         var text = $"%[{string.Join(',', [placeholder, .. converters])}]";
         try
         {
-            return placeholder is null || TextFormat.TryParse(text) is null ? null : text;
+            return placeholder is null || converters.Contains(null) || TextFormat.TryParse(text) is null ? null : text;
         }
         catch (Exception error) when (error is FormatException or ArgumentException or NotSupportedException)
         {
             return null;
         }
     }
+
+    /// <summary>Here <c>regsub</c> has no escapes. Returns null if the replacement would need one.</summary>
+    private static string? TranslateSubstitution(SampleCall call)
+    {
+        if (call.Arguments is not [var regex, var with, .. var flags]
+            || with.Contains(',')
+            || Escape().Matches(with).Select(Decode).Any(character => character is < ' ' or > '~' || @"\,()[]".Contains(character)))
+        {
+            return null;
+        }
+
+        return $"{call with { Arguments = [PosixClasses.Expand(regex), Escape().Replace(with, match => $"{Decode(match)}"), .. flags] }}";
+    }
+
+    /// <summary>An incomplete <c>\x</c> becomes a null character, which no text may contain.</summary>
+    private static char Decode(Match escape) => escape.Groups["hex"] is { Success: true } hex
+        ? (char)Convert.ToByte(hex.Value, 16)
+        : escape.Value[1] == 'x' ? '\0' : escape.Value[1];
 
     private static string? ApplyConverters(string value, ImmutableArray<SampleCall> converters)
     {
@@ -129,8 +158,14 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         return value;
     }
 
-    [GeneratedRegex(@"%%|%(?:\{(?<flags>[^}]*)\})?(?:\[(?<sample>(?:[^\[\]""]|""[^""]*""|\[[^\]]*\])*)\]|(?<name>[A-Za-z]+))")]
+    [GeneratedRegex(PlaceholderPattern)]
     private static partial Regex Placeholder();
+
+    [GeneratedRegex(EscapePattern)]
+    private static partial Regex Escape();
+
+    [GeneratedRegex($"{PlaceholderPattern}|{EscapePattern}")]
+    private static partial Regex PlaceholderOrEscape();
 
     [GeneratedRegex(@"(?<!%)(?:%%)*%(?![%\[])")]
     private static partial Regex LonePercent();

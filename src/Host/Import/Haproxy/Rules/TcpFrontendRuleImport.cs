@@ -11,7 +11,7 @@ internal sealed class TcpFrontendRuleImport(
     HaproxySection section, FrontendFacts facts, IReadOnlyDictionary<string, HaproxySection> backends, ImportWarnings warnings)
 {
     // The first word of each criterion, as in src-rate and dst-port.
-    private static readonly string[] SupportedCriteria = ["sni", "src", "dst", "nbsrv", "stopping", "ssl", "req"];
+    private static readonly string[] SupportedCriteria = ["sni", "alpn", "src", "dst", "nbsrv", "stopping", "ssl", "req"];
 
     /// <summary>The backend for connections that match no rule or server name; null if there is none.</summary>
     public string? Backend { get; private set; }

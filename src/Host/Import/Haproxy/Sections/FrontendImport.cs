@@ -77,7 +77,10 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         var hasCertificate = kind is { Auth: { Verify: "required", CaFile: not null }, AuthByName: "" };
         var facts = new FrontendFacts(
             section.Name, section.IsHttp, kind.IsTls, ports, addresses, hasCertificate, file.BackendName, file.AddPlaceholderBackend,
-            file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist);
+            file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist)
+        {
+            Protocols = [.. binds[0].Alpn?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []],
+        };
         var block = ha.Block("frontends").Block(name, section.Head);
         // Keys are written in the order in which they are first set.
         block.SetList("bind", endpoints);

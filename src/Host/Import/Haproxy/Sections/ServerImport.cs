@@ -88,6 +88,8 @@ internal sealed class ServerImport
     /// <summary>The name of the SRV records; null for an ordinary address.</summary>
     public string? SrvName => _address.StartsWith('_') ? _address.Split(':')[0].TrimEnd('.') : null;
 
+    public bool HasHostName => !LocalSockets.IsSocket(_address) && !IPEndPoint.TryParse(_address.Split('@')[^1], out _);
+
     public TlsOptionImport DefaultTlsOptions => _file.Global.ServerTls;
 
     /// <summary>True if the server has its own check. A server that tracks another has none.</summary>

@@ -121,6 +121,10 @@ internal static partial class ServerTlsImport
             warnings.Changed(server.Line, $"server {server.Name} … ssl",
                 "the certificate must now match the server's address or tls.sni.");
         }
+        else if (sni is null && server.HasHostName)
+        {
+            warnings.BuiltIn(server.Line, "a server's host name is sent as SNI. Set tls.sni if that selects another site.");
+        }
     }
 
     [GeneratedRegex(@"^str\(([A-Za-z0-9.-]+)\)$")]
