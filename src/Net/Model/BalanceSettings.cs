@@ -1,19 +1,20 @@
 namespace HaActors.Net.Model;
 
-/// <summary>How the servers of a backend are used, beyond the algorithm.</summary>
+/// <summary>A backend's load-balancing options other than the algorithm, such as retries, queueing and persistence.</summary>
 public sealed record BalanceSettings
 {
     /// <summary>All usable backups serve together, not only the first (HAProxy <c>option allbackups</c>).</summary>
     public bool AllBackups { get; init; }
 
-    /// <summary>With <see cref="BackendSettings.PreferLocal"/>: servers of other nodes are used while the local ones are full.</summary>
+    /// <summary>With <see cref="BackendSettings.PreferLocal"/>: uses servers on other nodes while the local servers are full.</summary>
     public bool Spill { get; init; }
 
     /// <summary>The number of servers that <see cref="BalanceAlgorithm.Random"/> draws, 1-64.</summary>
     public int RandomDraws { get; init; } = 2;
 
     /// <summary>
-    /// Percent of the average load that a hashed server may have, 101-65535 (HAProxy <c>hash-balance-factor</c>); 0: no bound.
+    /// With a hashing algorithm: the maximum load of a server as a percentage of the average, 101-65535 (HAProxy
+    /// <c>hash-balance-factor</c>). 0 means no limit.
     /// </summary>
     public int HashBalanceFactor { get; init; }
 
@@ -36,7 +37,7 @@ public sealed record BalanceSettings
     /// </summary>
     public bool AbortOnClose { get; init; }
 
-    /// <summary>Sends a session to the server that its key last used; null to use only the algorithm.</summary>
+    /// <summary>The stick table, which sends a client to the server that it last used; null to use only the balancing algorithm.</summary>
     public StickSettings? Stick { get; init; }
 
     /// <summary>The maximum wait for a slot on a full server, 10 ms-24 h (HAProxy <c>timeout queue</c>).</summary>
@@ -56,7 +57,7 @@ public enum Redispatch
     Never,
 }
 
-/// <summary>The PROXY protocol's header before the client's bytes (haproxy.org, proxy-protocol.txt).</summary>
+/// <summary>The version of the PROXY protocol header that is sent before the client's data (haproxy.org, proxy-protocol.txt).</summary>
 public enum ProxyHeader
 {
     None,

@@ -14,8 +14,8 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
     public override int GetHashCode() => HashCode.Combine(When, Action);
 
     /// <summary>
-    /// The request headers in which this rule passes a verified identity to servers, and which clients therefore must not send.
-    /// Credentials are exempt, because they have to reach whatever verifies them.
+    /// The request headers in which this rule passes a verified identity to servers. Clients must not be able to set them. Headers that
+    /// carry credentials are excluded, because they must reach the service that verifies them.
     /// </summary>
     public IEnumerable<string> IdentityHeaders() => (Action switch
     {
@@ -67,8 +67,11 @@ public abstract record HttpCondition
     /// <param name="SplitsAtCommas">False to count header lines (HAProxy <c>fhdr_cnt</c>).</param>
     public sealed record HeaderCount(string Name, bool SplitsAtCommas, int First, int Last) : HttpCondition;
 
-    /// <summary>Each request has a position from 0 to 100. True if it is at least <c>From</c> and below <c>To</c>.</summary>
-    /// <param name="Key">A template whose hash is the position. The position is random if the key is empty.</param>
+    /// <summary>
+    /// Matches a percentage of the requests. Each request is assigned a number from 0 to 100, and matches if that number is at least
+    /// <c>From</c> and below <c>To</c>.
+    /// </summary>
+    /// <param name="Key">A template whose hash determines the number. The number is random if the key is empty.</param>
     public sealed record Percent(string Key, double From, double To) : HttpCondition;
 
     /// <summary>The client's address is in one of the networks.</summary>
@@ -107,7 +110,7 @@ public abstract record HttpCondition
 /// <summary>The part of a message that a condition tests.</summary>
 public enum HttpSubject
 {
-    /// <summary>Without the query.</summary>
+    /// <summary>The path without the query.</summary>
     Path,
 
     /// <summary>The path with the query.</summary>
@@ -205,7 +208,10 @@ public abstract record HttpAction
     /// <summary>Responds with 401 unless the request has the password of one of the users (RFC 7617).</summary>
     public sealed record BasicAuth(UserList Users, string Realm) : HttpAction;
 
-    /// <summary>Asks a login service about the request. Any response but 2xx goes to the client instead of a server's.</summary>
+    /// <summary>
+    /// Sends the request head to a login service for authorization. A response other than 2xx is returned to the client, and the request is
+    /// not forwarded.
+    /// </summary>
     /// <param name="Target">The path and query of the service.</param>
     /// <param name="Headers">The headers to copy from a 2xx response to the request.</param>
     public sealed record ForwardAuth(string Backend, string Target, ImmutableArray<string> Headers) : HttpAction;
@@ -242,26 +248,28 @@ public abstract record HttpAction
 /// <summary>Persistence by a cookie that the proxy adds (HAProxy <c>cookie NAME insert</c>).</summary>
 public sealed record CookieSettings(string Name)
 {
-    /// <summary>The server does not see the cookie, and the client receives it only if its own is missing or different.</summary>
+    /// <summary>
+    /// The server does not see the cookie. The client receives it only if the request had no cookie or one for another server.
+    /// </summary>
     public bool Indirect { get; init; }
 
     /// <summary>Shared caches must not store responses with the cookie (<c>Cache-Control: private</c>).</summary>
     public bool NoCache { get; init; }
 
-    /// <summary>Hidden from scripts.</summary>
+    /// <summary>Sets the HttpOnly attribute, which hides the cookie from scripts.</summary>
     public bool HttpOnly { get; init; }
 
-    /// <summary>Sent by browsers over TLS only.</summary>
+    /// <summary>Sets the Secure attribute, so browsers send the cookie only over TLS.</summary>
     public bool Secure { get; init; }
 
-    /// <summary>Empty: the host of the request.</summary>
+    /// <summary>The Domain attribute; empty limits the cookie to the host of the request.</summary>
     public string Domain { get; init; } = "";
 
     /// <summary>Whether browsers send the cookie with cross-site requests.</summary>
     public CookieSameSite SameSite { get; init; }
 }
 
-/// <summary>The attribute SameSite of a cookie.</summary>
+/// <summary>The SameSite attribute of a cookie.</summary>
 public enum CookieSameSite
 {
     /// <summary>The attribute is omitted, and browsers assume Lax.</summary>

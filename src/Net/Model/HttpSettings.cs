@@ -14,7 +14,7 @@ public abstract record HttpRuleSettings
     /// <summary>Sends the client's address to servers in Forwarded, RFC 7239 (HAProxy <c>option forwarded</c>).</summary>
     public bool Forwarded { get; init; }
 
-    /// <summary>The backend's setting takes precedence.</summary>
+    /// <summary>The response compression settings. The backend's take precedence over the frontend's.</summary>
     public CompressionSettings Compression { get; init; } = CompressionSettings.None;
 
     /// <summary>Evaluated in order for each request, the frontend's first.</summary>
@@ -46,7 +46,7 @@ public sealed record HttpSettings : HttpRuleSettings
     /// <summary>Conditions, maps and limits match the normalized path. If false, they match the bytes sent, as in HAProxy.</summary>
     public bool NormalizesPath { get; init; } = true;
 
-    /// <summary>The same for the host: its case, port and trailing dot do not matter.</summary>
+    /// <summary>Conditions, maps and limits match the normalized host, ignoring its case, port and trailing dot.</summary>
     public bool NormalizesHost { get; init; } = true;
 
     /// <summary>The <see cref="HttpRule.IdentityHeaders"/> of other frontends that share a backend with this one.</summary>
@@ -61,10 +61,10 @@ public sealed record HttpSettings : HttpRuleSettings
     /// <summary>The condition for a 503 response (HAProxy <c>monitor fail</c>); null for never.</summary>
     public HttpCondition? MonitorFail { get; init; }
 
-    /// <summary>
-    /// The request headers to log; the next property has the response headers (HAProxy <c>capture request|response header</c>).
-    /// </summary>
+    /// <summary>The request headers to log (HAProxy <c>capture request header</c>).</summary>
     public ImmutableArray<HeaderCapture> RequestCaptures { get; init; } = [];
+
+    /// <summary>The response headers to log (HAProxy <c>capture response header</c>).</summary>
     public ImmutableArray<HeaderCapture> ResponseCaptures { get; init; } = [];
 }
 
@@ -112,9 +112,11 @@ public sealed record HttpPoolSettings : HttpRuleSettings
 /// <summary>Which requests may use an idle connection to a server (HAProxy <c>http-reuse</c>).</summary>
 public enum HttpReuse
 {
-    /// <summary>A client's later requests, and its first one if that can be retried should the connection be dead.</summary>
+    /// <summary>
+    /// Any request except a client's first. The first may too, if it can be retried when the connection turns out to be dead.
+    /// </summary>
     Safe,
 
-    /// <summary>All.</summary>
+    /// <summary>All requests.</summary>
     Always,
 }

@@ -8,7 +8,7 @@ namespace HaActors.Net.Model;
 /// <param name="Period">The counting period, 1 s-1 h; zero with <see cref="LimitCount.OpenConnections"/>.</param>
 public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, long Max, TimeSpan Period, LimitAction Then)
 {
-    /// <summary>A session has one bit for each limit of its frontend.</summary>
+    /// <summary>The maximum number of limits per frontend. A session tracks them in a 32-bit mask.</summary>
     public const int MaxPerFrontend = 32;
 
     /// <summary>The number of sources tracked, 64-10000000, at 70 bytes each. Beyond that, the least active ones are evicted.</summary>
@@ -17,8 +17,10 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// <summary>The connections or requests that the limit applies to; null for all.</summary>
     public HttpCondition? When { get; init; }
 
-    /// <summary>The limit as written in the configuration, without its action. The next property has the action.</summary>
+    /// <summary>The limit as written in the configuration, without its action.</summary>
     public string Text { get; init; } = "";
+
+    /// <summary>The action as written in the configuration.</summary>
     public string ThenText { get; init; } = "";
 
     /// <summary>Seconds until a source's count has fully expired.</summary>
@@ -73,7 +75,7 @@ public abstract record LimitAction
     /// <param name="Time">100 ms-1 min.</param>
     public sealed record Tarpit(TimeSpan Time) : LimitAction;
 
-    /// <summary>Resets the connection, and for a time all other connections of the source on all frontends.</summary>
+    /// <summary>Resets the connection and bans the source from all frontends for the given time.</summary>
     /// <param name="Time">1 s-365 d.</param>
     public sealed record Ban(TimeSpan Time) : LimitAction;
 }

@@ -3,12 +3,12 @@ namespace HaActors.Net.Model;
 /// <summary>The <c>ha.replication</c> block: bounds on the tables that nodes share.</summary>
 public sealed record ReplicationSettings
 {
-    /// <summary>Max banned networks, including lifted bans that have not expired yet; 1-10000000.</summary>
+    /// <summary>The maximum number of banned networks, including lifted bans that have not expired yet; 1-10000000.</summary>
     public int MaxBans { get; init; } = 200_000;
 
     /// <summary>How many of the cluster's newest events a node keeps; 100-1000000.</summary>
     public int MaxEvents { get; init; } = 2000;
 
-    /// <summary>Max size of the unsent changes of one table for one peer; 1-1024 MB.</summary>
+    /// <summary>The maximum size of one table's unsent changes for one peer; 1-1024 MB.</summary>
     public int MaxBacklogBytes { get; init; } = 16 << 20;
 }

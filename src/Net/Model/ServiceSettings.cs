@@ -39,7 +39,7 @@ public sealed record ServiceSettings(
     /// <summary>Bounds on the tables that nodes share.</summary>
     public ReplicationSettings Replication { get; init; } = new();
 
-    /// <summary>The tracks that VIPs may depend on in addition to their interface.</summary>
+    /// <summary>The <c>ha.track</c> entries: local resources that VIPs may depend on in addition to their interface.</summary>
     public ImmutableArray<TrackSettings> Tracks { get; init; } = [];
 }
 
@@ -74,7 +74,7 @@ public sealed record NodeSettings(string Name, string Interface, IPAddress Addre
     /// <summary>How long a key encrypts new TLS session tickets, 1 s-24 h.</summary>
     public TimeSpan TicketKeyRotation { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>Enough for the largest window of eight streams, or for smaller windows of hundreds.</summary>
+    /// <summary>Enough for eight streams with the maximum flow-control window, or for hundreds with smaller windows.</summary>
     public const int DefaultHttp2MemoryMegabytes = 128;
 
     /// <summary>Memory that HTTP/2 streams may use together beyond their initial 64 kB each, 0-65536 MB.</summary>

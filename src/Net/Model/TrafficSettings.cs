@@ -20,7 +20,7 @@ public enum BalanceAlgorithm
     /// <summary>The first server in configuration order with a free slot.</summary>
     First,
 
-    /// <summary>Best of a few drawn at random.</summary>
+    /// <summary>The least loaded of a few randomly chosen servers.</summary>
     Random,
 
     /// <summary>By hash of the client's address.</summary>
@@ -96,7 +96,7 @@ public sealed record FrontendSettings(
     /// <summary>Enables TCP keep-alive on client connections (HAProxy <c>option clitcpka</c>).</summary>
     public bool TcpKeepAlive { get; init; }
 
-    /// <summary>Its sessions are written to the session log, if there is one.</summary>
+    /// <summary>True if the frontend's sessions are written to the session log, if there is one.</summary>
     public bool Log { get; init; } = true;
 
     /// <summary>
@@ -183,7 +183,7 @@ public sealed record BackendSettings(
     /// <summary>The settings of servers that are discovered or added at run time, except for name and address.</summary>
     public ServerSettings ServerDefaults { get; init; } = new("", "", 0, 100, false);
 
-    /// <summary>False for a backend that responds only by its rules.</summary>
+    /// <summary>False for a backend without servers or discovery, whose rules generate all responses.</summary>
     public bool NeedsServers => !Servers.IsEmpty || Discovery is not null;
 
     /// <summary>The check that probes a server; null for none.</summary>
@@ -207,10 +207,12 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     /// <summary>The host for TLS and for the Host header of checks.</summary>
     public string HostName => IsUnixSocket ? "localhost" : Host;
 
-    /// <summary>Host and port as one text.</summary>
+    /// <summary>The address as text: HOST:PORT or unix:PATH.</summary>
     public string Address => IsUnixSocket ? $"unix:{Host}" : Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
-    /// <summary>Its number among the servers of a template, from 1; 0 without a template (HAProxy <c>server-template</c>).</summary>
+    /// <summary>
+    /// The server's position among those generated from a template, starting at 1; 0 without a template (HAProxy <c>server-template</c>).
+    /// </summary>
     public int AddressPosition { get; init; }
 
     /// <summary>The number of servers in its template.</summary>
@@ -219,7 +221,7 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     /// <summary>The name passed to the resolver.</summary>
     public string Lookup => IsUnixSocket ? "127.0.0.1" : AddressPosition == 0 ? Host : $"{Host}/{AddressPosition}/{TemplateSize}";
 
-    /// <summary>Health state carries over between settings with the same identity.</summary>
+    /// <summary>Identifies the server across reloads. It keeps its health state as long as these values stay the same.</summary>
     public (string Name, string Host, int Port) Identity() => (Name, Host, Port);
 
     /// <summary>Concurrent sessions per node, 1-1000000; further sessions are queued (HAProxy <c>maxconn</c>). 0 means no limit.</summary>

@@ -230,7 +230,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
 
         if (_tls != 0)
         {
-            // The alert shares a packet with the FIN.
+            // Send the close_notify alert in the same packet as the FIN.
             _tlsSocket->HoldsBack = _hasSentCloseNotify = true;
             OpenSsl.SendCloseNotify(_tls);
             _tlsSocket->HoldsBack = false;
@@ -333,14 +333,17 @@ internal unsafe class Connection(EventLoop loop, uint token)
         return tls != 0;
     }
 
-    /// <summary>Reads, and lets the session tickets of TLS 1.3 share a packet with the response if the request has arrived.</summary>
+    /// <summary>
+    /// Reads the first application data. If the request has arrived, TLS 1.3 session tickets are held back to share a packet with the
+    /// response.
+    /// </summary>
     private TlsResult ReadFirstTlsData(byte* buffer, int size, out int received)
     {
         (_tlsSocket->HoldsBack, _tlsSocket->IsCorked) = (true, _isCorked);
         var result = OpenSsl.Read(_tls, buffer, size, out received);
         (_tlsSocket->HoldsBack, _isCorked) = (false, _tlsSocket->IsCorked);
         _awaitsFirstTlsData = result != TlsResult.Done;
-        // The client waits for all other messages of the handshake.
+        // Only TLS 1.3 session tickets may be held back. The client is waiting for any other handshake message.
         if (_awaitsFirstTlsData || OpenSsl.Version(_tls) != (int)TlsVersion.Tls13)
             Uncork();
         return result;

@@ -275,7 +275,7 @@ public sealed class DataPlane : IDataPlane
         {
             foreach (var shared in _frontends.Values)
                 shared.ResetPeaks();
-            // Only the owning loop may write to a cell.
+            // Reset on each loop's own thread, because only that loop may write to its counter cells.
             OnEveryLoop((_, i) =>
             {
                 foreach (var shared in _backends.Values)

@@ -14,7 +14,7 @@ internal sealed class DescriptorBudget(int limit, int loops)
     // Pipes save a copy for bulk transfers. Each uses a megabyte of kernel memory.
     private const int MaxPipes = 256;
 
-    // Reserve is kept for health checks, operators and other nodes. Spare is for optional uses by traffic.
+    // Descriptors kept free for health checks, operators and other nodes. Spare, below, is the share for pipes and idle connections.
     private int Reserve => limit / 10;
     private int Spare => limit / 16;
 

@@ -10,7 +10,7 @@ internal struct EventCoalescer(int minBatchSize)
     // Average over the last few batches, because a single one may be small.
     private const int AveragingWindow = 4;
 
-    // The events between two trials. This costs a single client about 2% of its request rate.
+    // The number of events between two trials of coalescing. The trials cost a single client about 2% of its request rate.
     private const int ProbeInterval = 128;
 
     private int _events;    // while not coalescing, the events since the last trial; otherwise AveragingWindow times the mean batch size

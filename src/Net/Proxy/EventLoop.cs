@@ -55,9 +55,9 @@ internal sealed class EventLoop
     private readonly ConcurrentDictionary<string, LoopBackend> _backends = [];
     private List<IResumable> _yielded = [];
     private List<IResumable> _resumed = [];
-    // more than four requests of one client that waits for their responses
+    // Coalesces from five events per batch on. Up to four may be the requests of a single client that is waiting for its responses.
     private EventCoalescer _coalescer = new(minBatchSize: 5);
-    // used while frames are held back, when one of the requests already has its response
+    // Used while outgoing frames are held back. The threshold is one lower, because one of the requests already has its response.
     private EventCoalescer _responseCoalescer = new(minBatchSize: 4);
     private readonly Lock _stopLock = new();    // never taken by a loop
     private bool _isStopped;
@@ -109,7 +109,7 @@ internal sealed class EventLoop
     /// <summary>True if another idle connection may be kept. Idle connections use descriptors, for which clients have priority.</summary>
     public bool CanKeepIdle => IdleConnections < _maxIdle;
 
-    /// <summary>The failed requests since the last reading.</summary>
+    /// <summary>The requests that have failed since the failures were last collected.</summary>
     public FailureRecorder Failures { get; set; } = new();
 
     /// <summary>The parsers and pools shared by this loop's HTTP sessions.</summary>
@@ -260,7 +260,8 @@ internal sealed class EventLoop
 
     private void Run()
     {
-        // Otherwise a request waits while the JIT compiler or an actor finishes its slice on the same processor.
+        // Request a short scheduler time slice. Otherwise a request waits while the JIT compiler or an actor finishes its slice on the same
+        // processor.
         TimeSlice.TryShorten();
         var eventsSinceFlush = 0;      // events since frames were first held back
         while (!_stopping)

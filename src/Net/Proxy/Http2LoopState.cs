@@ -11,7 +11,7 @@ namespace HaActors.Net.Proxy;
 /// </summary>
 internal sealed class Http2LoopState(EventLoop loop, MemoryBudget budget, ViolationLog violations) : IDisposable
 {
-    // Applies to each of the two pools.
+    // The maximum number of pooled connection objects, separately for clients and for servers.
     private const int MaxPooled = 256;
 
     private readonly Stack<Http2ClientConnection> _clients = new(MaxPooled);

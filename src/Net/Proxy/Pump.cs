@@ -251,7 +251,7 @@ internal sealed unsafe class Pump
 
         _fullReads = received == Memory.BufferSize ? _fullReads + 1 : 0;
         ConsumeInput(LoopMemory.BufferMargin, received, out var start, out var length);
-        // After a hang-up, only end of stream can follow a short read, so it is sent together with these bytes.
+        // After the source has hung up, only end of stream can follow a short read, so the FIN is sent together with these bytes.
         var isEnd = _kind == BodyKind.UntilClose && _source.HungUp && received < max && _source.IsPlain;
         if (length > 0)
             Replay?.Record(input - LoopMemory.BufferMargin + start, length);

@@ -36,7 +36,7 @@ internal abstract class Session : WheelTimer, IResumable
     /// <summary>The current or most recent exchange with a backend.</summary>
     public abstract Exchange Exchange { get; }
 
-    /// <summary>What a client in mode tcp sent while it was inspected.</summary>
+    /// <summary>Mode tcp: whether the client sent data during inspection, and whether that data was a TLS ClientHello.</summary>
     public (bool Exist, bool IsClientHello) FirstBytes { get; protected set; }
 
     /// <summary>True if the proxy terminates TLS for the client.</summary>

@@ -16,13 +16,18 @@ namespace HaActors.Net.Proxy;
 /// <see cref="Tunnel"/>.
 /// </summary>
 /// <remarks>
-/// Transitions: <list type="bullet"> <item>Free, on Start: Inspecting, which is skipped if there is nothing to inspect.</item>
-/// <item>Inspecting, with enough data: Greeting (the TLS handshake) with TLS, otherwise Asking (acquiring a server); Free if the data is
-/// invalid.</item> <item>Inspecting, on timeout: the same if only the TLS server name is missing, otherwise Free.</item> <item>Inspecting,
-/// over a limit: Held for a tarpit, otherwise Free. Held, on the timer: Free.</item> <item>Pausing (the greeting delay), on the timer:
-/// Asking; Free if the client sends before the server.</item> <item>Greeting, after the handshake: Asking. No server is contacted before
-/// the client has completed TLS.</item> <item>Asking: Passing once connected, and only then is the client's payload read; Free if no server
-/// is available.</item> <item>Passing, at the end: Free.</item> <item>Any phase, on client failure or timeout: Free.</item> </list>
+/// Transitions:
+/// <list type="bullet">
+/// <item>Free, on Start: Inspecting, which is skipped if there is nothing to inspect.</item>
+/// <item>Inspecting, with enough data: Greeting (the TLS handshake) with TLS, otherwise Connecting; Free if the data is invalid.</item>
+/// <item>Inspecting, on timeout: as with enough data if only the TLS server name is missing, otherwise Free.</item>
+/// <item>Inspecting, over a limit: Held for a tarpit, otherwise Free. Held, on the timer: Free.</item>
+/// <item>Pausing (the greeting delay), on the timer: Connecting; Free if the client sends before the server.</item>
+/// <item>Greeting, after the handshake: Connecting. No server is contacted before the client has completed TLS.</item>
+/// <item>Connecting: Relaying once connected, and only then is the client's payload read; Free if no server is available.</item>
+/// <item>Relaying, at the end: Free.</item>
+/// <item>Any phase, on client failure or timeout: Free.</item>
+/// </list>
 /// </remarks>
 internal sealed class TcpSession : Session, IExchangeOwner
 {
@@ -41,10 +46,10 @@ internal sealed class TcpSession : Session, IExchangeOwner
     private readonly Tunnel _tunnel;
     private Phase _phase;
 
-    // The policy of the name that chose the backend. It differs from the handshake's if the ClientHello was too late or too large to
-    // inspect.
+    // The client authentication policy for the server name that selected the backend. It differs from the handshake's policy if the
+    // ClientHello was too late or too large to inspect.
     private ClientAuthPolicy? _routedPolicy;
-    private long _deadline;     // the deadline of every phase except Passing
+    private long _deadline;     // the deadline of every phase except Relaying
 
     /// <param name="index">The index in <see cref="EventLoop.TcpSessions"/>.</param>
     public TcpSession(EventLoop loop, int index)
@@ -293,8 +298,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Process();
         if (_phase != Phase.Relaying || _exchange.Connection is null)
             return;
-        // The client's first bytes complete the TCP handshake. Without them, the server may send first, and may hold back its second
-        // segment until the first is acknowledged (Nagle's algorithm).
+        // The last ACK of the TCP handshake is delayed to travel with the client's first bytes. If there are none, the server may send
+        // first, and may hold back its second segment until the first is acknowledged (Nagle's algorithm).
         server.QuickAck();
         if (!Client.IsRegistered && !Client.TryRegister())
             End(SessionOutcome.NoResources);

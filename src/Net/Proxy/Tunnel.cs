@@ -110,8 +110,8 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
             return null;
         }
 
-        // The kernel may buffer megabytes for a side that appears silent, and a slow peer takes minutes to read them. Progress there also
-        // justifies the other side's silence.
+        // The kernel may buffer megabytes for a side that appears idle, and a slow peer takes minutes to read them. If either send queue
+        // has made progress, restart the timeouts of both sides.
         var server = exchange.Connection!;
         if (client.PollSendProgress() | server.PollSendProgress())
             client.LastActive = server.LastActive = now;

@@ -12,9 +12,9 @@ public readonly record struct AdvertPath(MacAddress SourceMac, WireAddress Sourc
     /// <summary>ff02::12, RFC 9568 section 5.1.2.2; CARP has the same.</summary>
     public static readonly WireAddress GroupV6 = WireAddress.Read([0xff, 0x02, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0x12]);
 
-    /// <summary>To all routers of the link.</summary>
+    /// <summary>The path for a multicast advert to all routers on the link.</summary>
     public static AdvertPath ToGroup(MacAddress sourceMac, WireAddress source) => new(sourceMac, source, GroupOf(source));
 
-    /// <summary>The group of an address's family.</summary>
+    /// <summary>The advert multicast group for the address's family.</summary>
     public static WireAddress GroupOf(WireAddress address) => address.IsV4 ? GroupV4 : GroupV6;
 }

@@ -20,7 +20,9 @@ public readonly ref struct CarpAdvert
     /// <summary>Length of a whole frame over IPv6, bytes.</summary>
     public const int FrameSizeV6 = EthernetHeader.Size + Ipv6Header.Size + Size;
 
-    /// <summary>advbase and advskew of a bow-out, which FreeBSD and OpenBSD send when an interface goes down.</summary>
+    /// <summary>
+    /// The advbase and advskew of an advert that gives up mastership ("bow out"). FreeBSD and OpenBSD send it when an interface goes down.
+    /// </summary>
     public const byte BowOut = 255;
 
     /// <summary>Type of service: low delay of RFC 1349 section 4, as ucarp and FreeBSD send (IPTOS_LOWDELAY).</summary>
@@ -56,8 +58,8 @@ public readonly ref struct CarpAdvert
     public bool IsBowOut => AdvBase == BowOut && AdvSkew == BowOut;
 
     /// <summary>
-    /// Whether a message is CARP's rather than VRRP's. VRRP version 2 begins with the same byte, but has 8 + 4 * 7 + 8 bytes when
-    /// its fourth is 7; version 3 has 36 then, but another first byte.
+    /// Whether a message is CARP rather than VRRP. CARP has 36 bytes, version 2 and the value 7 in its fourth byte. A VRRP advert with 7
+    /// there (its address count) has 44 bytes in version 2; in version 3 it has 36 bytes, but a different version number.
     /// </summary>
     public static bool IsCarp(ReadOnlySpan<byte> message) =>
         message.Length == Size && message[0] >> 4 == Version && message[3] == AuthenticationWords;

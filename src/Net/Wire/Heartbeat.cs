@@ -36,7 +36,7 @@ public readonly ref struct Heartbeat
     /// <summary>The heartbeat counter. It increases by one per heartbeat sent, so a paused host continues with the next number.</summary>
     public uint Sequence { get; private init; }
 
-    /// <summary>Changes whenever the sender wants the Masters to advertise.</summary>
+    /// <summary>A counter that the sender increments to request an advert from every Master.</summary>
     public byte AdvertRequestId { get; private init; }
 
     /// <summary>The sender's own addresses on the segment in network order, IPv4 first; a view of the frame.</summary>

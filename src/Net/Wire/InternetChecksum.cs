@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace HaActors.Net.Wire;
 
-/// <summary>The 16-bit one's complement checksum of RFC 1071, as used by IPv4 and VRRP. Pure; any thread.</summary>
+/// <summary>The 16-bit one's complement checksum of RFC 1071, as used by IPv4 and VRRP. Stateless and thread-safe.</summary>
 public static class InternetChecksum
 {
     /// <summary>Adds big-endian 16-bit words (an odd last byte is padded with zero) to an unfolded sum.</summary>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace HaActors.Net.Wire;
 
-/// <summary>The fields of an IPv4 header (RFC 791 section 3.1) that VRRP looks at.</summary>
+/// <summary>The fields of an IPv4 header (RFC 791 section 3.1) that VRRP uses.</summary>
 /// <param name="HeaderLength">Bytes, 20-60.</param>
 /// <param name="TotalLength">Header and payload, bytes.</param>
 /// <param name="Fragmented">More Fragments set or a fragment offset.</param>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace HaActors.Net.Wire;
 
-/// <summary>The fields of an IPv6 header (RFC 8200 section 3) that adverts and neighbour discovery look at.</summary>
+/// <summary>The fields of an IPv6 header (RFC 8200 section 3) that adverts and neighbour discovery use.</summary>
 /// <param name="PayloadLength">What follows the header, bytes.</param>
 /// <param name="NextHeader">IANA protocol number.</param>
 public readonly record struct Ipv6Header(int PayloadLength, byte NextHeader, byte HopLimit, WireAddress Source, WireAddress Destination)

@@ -26,7 +26,7 @@ public readonly ref struct Vrrp2Advert
     /// <summary>Adver Int, 1-255 seconds.</summary>
     public byte IntervalSeconds { get; private init; }
 
-    /// <summary>IPv4.</summary>
+    /// <summary>The sender's IPv4 address.</summary>
     public WireAddress Source { get; private init; }
 
     /// <summary>The virtual addresses, four bytes each in network order; a view of the frame.</summary>
@@ -46,7 +46,7 @@ public readonly ref struct Vrrp2Advert
     /// <summary>Writes a whole frame.</summary>
     /// <param name="path">IPv4.</param>
     /// <param name="addresses">1-255 virtual addresses, four bytes each in network order.</param>
-    /// <param name="password">0-8 bytes; none is no authentication.</param>
+    /// <param name="password">0-8 bytes; empty for no authentication.</param>
     /// <returns>Length of the frame.</returns>
     public static int Write(
         Span<byte> frame,
@@ -95,7 +95,7 @@ public readonly ref struct Vrrp2Advert
         return DropReason.None;
     }
 
-    /// <summary>Whether the advert carries this password, or no authentication where there is none.</summary>
+    /// <summary>Whether the advert carries this password or, if the password is empty, uses no authentication.</summary>
     /// <param name="password">0-8 bytes.</param>
     public bool IsAuthenticatedBy(ReadOnlySpan<byte> password)
     {

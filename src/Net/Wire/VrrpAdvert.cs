@@ -42,7 +42,7 @@ public readonly ref struct VrrpAdvert
 
     /// <summary>Writes a whole frame.</summary>
     /// <param name="addresses">1-255 virtual addresses of the path's family in network order; with IPv6 at most 90 fit a frame.</param>
-    /// <param name="checksum">With IPv6 there is only the pseudo header.</param>
+    /// <param name="checksum">Ignored for IPv6, where the checksum always includes the pseudo header.</param>
     /// <returns>Length of the frame.</returns>
     public static int Write(
         Span<byte> frame,

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Wire;
 
 /// <summary>
-/// What adverts of VRRP version 2 (RFC 3768 section 5.1) and 3 (RFC 9568 section 5.2) have in common: eight bytes, of which the fifth and
-/// sixth differ, the addresses, and with version 2 a trailer.
+/// The layout that VRRP version 2 (RFC 3768 section 5.1) and version 3 (RFC 9568 section 5.2) share: an eight-byte header followed by the
+/// addresses. The versions differ in the fifth and sixth bytes, and version 2 adds a trailer.
 /// </summary>
 internal static class VrrpMessage
 {

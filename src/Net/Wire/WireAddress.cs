@@ -20,7 +20,7 @@ public readonly record struct WireAddress : IComparable<WireAddress>
     private const ulong MappedPrefix = 0xffff;
     private const uint LinkLocalPrefix = 0xfe80 >> 6;   // fe80::/10, RFC 4291 section 2.4
 
-    // ff02::1:ff00:0/104 and the last three bytes of the address.
+    // A solicited-node multicast address is ff02::1:ff00:0/104 followed by the last three bytes of the unicast address.
     private const ulong LinkScopeMulticastPrefix = 0xff02ul << 48;
     private const ulong SolicitedNodePrefix = 0x1_ff00_0000;
     private const ulong SolicitedNodeBits = 0xff_ffff;
@@ -48,7 +48,7 @@ public readonly record struct WireAddress : IComparable<WireAddress>
     /// <summary>Length of the address on the wire, bytes.</summary>
     public int Size => IsV4 ? V4Size : V6Size;
 
-    /// <summary>The number of an IPv4 address; 192.0.2.1 is 0xc0000201.</summary>
+    /// <summary>The IPv4 address as a number; 192.0.2.1 is 0xc0000201.</summary>
     public uint V4 => (uint)_low;
 
     /// <summary>The IPv4 address of a number, host order.</summary>

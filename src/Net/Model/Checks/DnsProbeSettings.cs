@@ -26,7 +26,7 @@ public enum DnsType
     /// <summary>Start of authority.</summary>
     SOA = 6,
 
-    /// <summary>Name of an address.</summary>
+    /// <summary>The name that belongs to an address (reverse lookup).</summary>
     PTR = 12,
 
     /// <summary>Mail exchanger.</summary>

@@ -33,7 +33,7 @@ public sealed record HttpProbeSettings(
     /// <summary>Status 404 means that the server works but should get no new sessions (HAProxy <c>http-check disable-on-404</c>).</summary>
     public bool DrainsOn404 { get; init; }
 
-    /// <summary>A head that the proxy would reject does not fail the check.</summary>
+    /// <summary>True if the check tolerates a malformed response head that the proxy would reject.</summary>
     public bool AcceptsInvalidResponse { get; init; }
 
     /// <summary>Omits the headers and body, which may contain passwords.</summary>

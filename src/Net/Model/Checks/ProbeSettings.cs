@@ -14,5 +14,5 @@ public abstract record ProbeSettings
     public virtual IEnumerable<string> Secrets => [];
 }
 
-/// <summary>A TCP connection that is accepted (<c>type = tcp</c>).</summary>
+/// <summary>A check that passes if the server accepts a TCP connection (<c>type = tcp</c>).</summary>
 public sealed record TcpProbeSettings : ProbeSettings;

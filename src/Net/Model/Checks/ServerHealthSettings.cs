@@ -27,10 +27,13 @@ public sealed record ServerHealthSettings(AgentSettings? Agent, ImmutableArray<S
     public static ServerHealthSettings None { get; } = new(null, [], TimeSpan.Zero, false);
 }
 
-/// <summary>What is assumed of a checked server before its first check (HAProxy <c>init-state</c>).</summary>
+/// <summary>The state assumed for a server until its first health check (HAProxy <c>init-state</c>).</summary>
 public enum InitState
 {
-    /// <summary>Usable after a node's start while no other server is up, unless its sessions end when it goes down.</summary>
+    /// <summary>
+    /// Usable as a last resort after the node starts, while no other server is up. Acts like <c>Down</c> for a server with
+    /// <c>on-marked-down = shutdown-sessions</c>.
+    /// </summary>
     Auto,
 
     /// <summary>Not usable; the first check decides.</summary>
@@ -46,7 +49,7 @@ public enum InitState
     FullyUp,
 }
 
-/// <summary>A server of a backend.</summary>
+/// <summary>Identifies a server by the name of its backend and its own name.</summary>
 public sealed record ServerName(string Backend, string Server);
 
 /// <summary>An agent on the server that reports its state as text (HAProxy <c>agent-check</c>).</summary>
@@ -68,6 +71,6 @@ public sealed record NotifySettings(ImmutableArray<string> Up, ImmutableArray<st
     /// <summary>ACCOUNT or ACCOUNT:GROUP to run as; empty if not configured.</summary>
     public string User { get; init; } = "";
 
-    /// <summary>None.</summary>
+    /// <summary>No notification programs.</summary>
     public static NotifySettings None { get; } = new([], [], TimeSpan.FromSeconds(10));
 }

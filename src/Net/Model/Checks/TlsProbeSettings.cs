@@ -9,7 +9,7 @@ public enum TlsUse
     /// <summary>Immediately, as on ports 443, 465, 993 and 995.</summary>
     Implicit,
 
-    /// <summary>After the protocol's own command for it (STARTTLS, STLS, SSLRequest).</summary>
+    /// <summary>After the protocol's upgrade command (STARTTLS, STLS, SSLRequest).</summary>
     StartTls,
 }
 

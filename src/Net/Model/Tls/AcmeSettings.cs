@@ -48,14 +48,14 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
     /// <summary>Identifies the certificate on all nodes and in their state files. Frontends with the same id share a certificate.</summary>
     public string Id => Hash([Directory, UsesRsa ? "rsa" : "ecdsa", .. Names.Order(StringComparer.Ordinal)]);
 
-    /// <summary>Identifies the account in the same way.</summary>
+    /// <summary>Identifies the ACME account on all nodes and in their state files.</summary>
     public string AccountId => Hash([Directory, Email, EabKeyId]);
 
-    /// <summary>The blocks of all frontends.</summary>
+    /// <summary>The ACME settings of all frontends.</summary>
     public static IEnumerable<AcmeSettings> AllOf(ServiceSettings settings) =>
         settings.Frontends.Select(frontend => frontend.Tls?.Acme).OfType<AcmeSettings>();
 
-    /// <summary>The challenge types to try, in order. Empty if no frontend listens where a CA connects.</summary>
+    /// <summary>The challenge types to try, in order. Empty if no frontend listens on a port that CAs use for validation.</summary>
     public ImmutableArray<string> ChallengeTypes(IEnumerable<FrontendSettings> frontends)
     {
         if (Challenge.Length > 0)

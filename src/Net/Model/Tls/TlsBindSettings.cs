@@ -34,10 +34,10 @@ public sealed record TlsBindSettings(
     /// <summary>Names with their own client authentication (the options in an HAProxy <c>crt-list</c>).</summary>
     public ImmutableArray<NamedClientAuth> ClientAuthByName { get; init; } = [];
 
-    /// <summary>Null if all certificates are files.</summary>
+    /// <summary>The ACME settings; null if all certificates come from files.</summary>
     public AcmeSettings? Acme => Certificates.LastOrDefault()?.Acme;
 
-    /// <summary>The client authentication for all other names.</summary>
+    /// <summary>The client authentication for server names that have no settings of their own.</summary>
     public ClientAuthSettings DefaultClientAuth => new(ClientCaFile, RequiresClientCertificate, ClientCrlFile);
 }
 

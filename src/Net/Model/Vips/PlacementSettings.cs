@@ -3,7 +3,7 @@ namespace HaActors.Net.Model.Vips;
 /// <summary>The <c>ha.placement</c> block: damping for VIP moves. It never delays a VIP that has no owner.</summary>
 public sealed record PlacementSettings
 {
-    /// <summary>Quiet time after the last change before the leader plans, 0-1 min.</summary>
+    /// <summary>How long the cluster must be stable before the leader plans VIP moves, 0-1 min.</summary>
     public TimeSpan HoldDown { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The maximum number of moves away from live, healthy owners per <see cref="MoveInterval"/>, 1-10000.</summary>

@@ -5,7 +5,7 @@ namespace HaActors.Net.Model.Vips;
 /// <summary>How a provider is called.</summary>
 public enum ProviderType
 {
-    /// <summary>A query program and a claim program of the operator.</summary>
+    /// <summary>Two programs supplied by the operator: one queries an address's route, and the other claims the address.</summary>
     Program,
 
     /// <summary>Floating IPs of the Hetzner Cloud API.</summary>
@@ -15,7 +15,9 @@ public enum ProviderType
     HetznerDedicated,
 }
 
-/// <summary>A validated <c>ha.providers.NAME</c> entry: a hoster that routes each address to the server chosen through its API.</summary>
+/// <summary>
+/// A validated <c>ha.providers.NAME</c> entry: a hosting provider that routes each address to the server chosen through its API.
+/// </summary>
 /// <param name="Server">The provider's identifier of this node.</param>
 public sealed record ProviderSettings(string Name, ProviderType Type, string Server, ProviderTimings Timings)
 {
@@ -46,15 +48,15 @@ public sealed record ProviderSettings(string Name, ProviderType Type, string Ser
 }
 
 /// <summary>When and how often a provider is called. <c>reference.conf</c> has the ranges.</summary>
-/// <param name="Interval">Between the owner's queries while nothing happens.</param>
-/// <param name="RetryInterval">Between queries while a route may be changing, and the first delay after a failure.</param>
+/// <param name="Interval">The interval between the VIP owner's queries while the route is stable.</param>
+/// <param name="RetryInterval">The query interval while a route may be changing, and the first delay after a failure.</param>
 /// <param name="ClaimDelay">How long a node must have been the owner before it claims.</param>
-/// <param name="SwitchTime">How long a claim usually takes to have effect.</param>
-/// <param name="Timeout">The limit on one call, and so also on how late another node's claim can have effect.</param>
-/// <param name="CallsPerHour">The limit for this node, over all addresses of the provider.</param>
+/// <param name="SwitchTime">How long a claim usually needs to take effect.</param>
+/// <param name="Timeout">The timeout of one call. It also bounds how late another node's claim can take effect.</param>
+/// <param name="CallsPerHour">This node's rate limit, across all addresses of the provider.</param>
 public sealed record ProviderTimings(
     TimeSpan Interval, TimeSpan RetryInterval, TimeSpan ClaimDelay, TimeSpan SwitchTime, TimeSpan Timeout, int CallsPerHour)
 {
-    /// <summary>True if a switch takes so long that balance alone does not justify one.</summary>
+    /// <summary>True if rerouting an address takes so long that it is not moved merely to balance the nodes.</summary>
     public bool IsSlow => SwitchTime >= TimeSpan.FromSeconds(10);
 }

@@ -1,7 +1,7 @@
 namespace HaActors.Net.Model.Vips;
 
 /// <summary>The effect of a track's current state on the VIPs that reference it.</summary>
-/// <param name="IsFault">This node must not own them.</param>
+/// <param name="IsFault">True if this node must not own those VIPs.</param>
 /// <param name="Priority">Added to this node's priority, -253 to 253; 0 with a fault.</param>
 public readonly record struct TrackEffect(bool IsFault, int Priority)
 {

@@ -24,7 +24,7 @@ public sealed record TrackSettings(
 /// <summary>The resource that a track monitors.</summary>
 public abstract record TrackTarget;
 
-/// <summary>The carrier of an interface, which need not carry a VIP; one that does not exist has none.</summary>
+/// <summary>Tracks the link state (carrier) of an interface, which need not have a VIP. A missing interface counts as down.</summary>
 public sealed record InterfaceTarget(string Interface) : TrackTarget;
 
 /// <summary>A program whose exit code 0 means healthy.</summary>

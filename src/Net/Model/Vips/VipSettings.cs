@@ -101,7 +101,7 @@ public sealed record VipSettings(
     public ImmutableArray<IPAddress> UnicastPeers { get; init; } = [];
 
     /// <summary>
-    /// Lowest TTL or hop limit that an advert of a unicast peer may arrive with, 1-255; we send 255, keepalived over IPv6 64.
+    /// The lowest TTL or hop limit accepted in an advert from a unicast peer, 1-255. This node sends 255; keepalived sends 64 over IPv6.
     /// </summary>
     public byte UnicastMinTtl { get; init; } = 1;
 
@@ -146,13 +146,13 @@ public sealed record VipSettings(
     /// <summary>Whether the owner serves all clients or distributes them across the nodes.</summary>
     public VipSpread Spread { get; init; }
 
-    /// <summary>The hoster that must route the addresses to the owner. Null if ARP or a routing daemon moves them.</summary>
+    /// <summary>The hosting provider that must route the addresses to the owner. Null if ARP or a routing daemon moves them.</summary>
     public ProviderSettings? Provider { get; init; }
 
     /// <summary>The link on which a new owner forwards the previous owner's connections, if one is configured.</summary>
     public string? HandoverInterface { get; init; }
 
-    /// <summary>True if a move takes so long that the VIP is not moved for balance alone.</summary>
+    /// <summary>True if a move takes so long that the VIP is not moved merely to balance the nodes.</summary>
     public bool IsSlowToMove { get; init; }
 
     /// <summary>

@@ -29,7 +29,7 @@ internal sealed class ConnectionReuse
         if (_private is { } own)
         {
             _private = null;
-            // The connection is useless if the server now needs information that was not sent when it was opened.
+            // Do not reuse the connection if the server now expects a PROXY header or source address that it was opened without.
             if (own.CanReuse && ReferenceEquals(own.Server, server) && (own.PinsClient || server.IsPrivate) && AttachAndCheck(own, user))
                 return own;
             own.Close();
@@ -69,7 +69,7 @@ internal sealed class ConnectionReuse
         _private = null;
     }
 
-    // A request that cannot be resent justifies an extra system call.
+    // Checks that the connection is still idle. This costs a system call, so it is done only for a request that cannot be resent.
     private bool AttachAndCheck(ServerConnection connection, Exchange user)
     {
         connection.AssignTo(user);

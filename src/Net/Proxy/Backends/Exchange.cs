@@ -11,11 +11,16 @@ namespace HaActors.Net.Proxy.Backends;
 /// for each request. Times are loop time in milliseconds; -1 means that the step was not reached. Used only on the loop's thread.
 /// </summary>
 /// <remarks>
-/// Transitions: <list type="bullet"> <item>None, on AcquireServer: Connecting; Open if a connection is reused; Queued if all servers are
-/// full.</item> <item>Queued, on a free slot: as for AcquireServer.</item> <item>Connecting, once connected: Open.</item> <item>Connecting,
-/// on error or timeout: as for AcquireServer with another server, or Pausing before retrying the same one.</item> <item>Pausing, on the
-/// timer: Connecting.</item> <item>Any state, on Release: None.</item> </list> If the exchange cannot continue, it keeps its state and sets
-/// <see cref="Failure"/>.
+/// Transitions:
+/// <list type="bullet">
+/// <item>None, on AcquireServer: Connecting; Open if a connection is reused; Queued if all servers are full.</item>
+/// <item>Queued, on a free slot: as for AcquireServer.</item>
+/// <item>Connecting, once connected: Open.</item>
+/// <item>Connecting, on error or timeout: as for AcquireServer with another server, or Pausing before retrying the same one.</item>
+/// <item>Pausing, on the timer: Connecting.</item>
+/// <item>Any state, on Release: None.</item>
+/// </list>
+/// If the exchange cannot continue, it keeps its state and sets <see cref="Failure"/>.
 /// </remarks>
 /// <param name="reuse">The source of reusable connections in mode http; null in mode tcp.</param>
 internal sealed class Exchange(Session session, IExchangeOwner owner, ConnectionReuse? reuse) : WheelTimer
@@ -171,7 +176,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         ReleaseSlot();
     }
 
-    // Reusing a connection is not an attempt to connect, but it is an attempt to get a response.
+    // The attempts to get a response. Unlike the count of connection attempts, it includes the use of an existing connection.
     private int RequestAttempts => _attempts + (Connection!.Uses > 0 ? 1 : 0);
 
     private EventLoop Loop => session.Client.Loop;

@@ -12,10 +12,12 @@ internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(lo
     // The minimum that RFC 9113 section 6.5.2 recommends. It applies until the server's SETTINGS specify a limit.
     private const uint DefaultMaxStreams = 100;
 
-    // Only the windows of the streams limit a server, so that paused clients cannot use up the window of the others.
+    // The connection window is so large that only the stream windows limit the server. Otherwise clients that stop reading could exhaust it
+    // and stall all others.
     private const int InitialWindow = 1 << 30;
 
-    // A client that cancels sooner is no evidence of a dead server, and must not force other clients onto a new connection.
+    // How long the server must have been silent before a cancelled request retires the connection. An earlier cancellation does not
+    // indicate a dead server, and must not force other clients onto a new connection.
     private const long MinSilenceMilliseconds = 250;
 
     private ServerConnection _socket = null!;
@@ -113,7 +115,8 @@ internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(lo
         Loop.Streams.Violations.Add(isServer: true, server.Backend.Name, violation, server.Address, CurrentFrame);
     }
 
-    // A later request may have found room first. Stream IDs must increase on the wire (RFC 9113 section 5.1.1).
+    // A request that was opened later may have been sent first. Renumber this one, because stream IDs must increase on the wire (RFC 9113
+    // section 5.1.1).
     protected override void OnWritingHead(Http2Stream stream)
     {
         if (stream.Id < _lastWritten)
@@ -125,7 +128,8 @@ internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(lo
     {
         if (stream.HasEnded)
             stream.Detach();
-        // If the connection has never worked, the server is at fault and another attempt would fail too.
+        // An unsent request can be retried, but only if the server has sent SETTINGS. If the connection never worked, the server is at
+        // fault and another attempt would fail too.
         else if (stream.IsHeadPending && HasSettings)
             stream.OnRefused();
         else

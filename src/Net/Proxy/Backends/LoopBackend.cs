@@ -33,7 +33,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     /// <summary>How the servers are used, as configured.</summary>
     public BackendPolicy Settings { get; private set; } = new ServerPool(name, BalanceAlgorithm.RoundRobin, []);
 
-    /// <summary>Servers that take new sessions.</summary>
+    /// <summary>The number of servers that accept new sessions.</summary>
     public int ServerCount { get; private set; }
 
     /// <summary>Mode http: the header for <see cref="BalanceAlgorithm.Header"/>, in lower case.</summary>
@@ -200,16 +200,16 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     /// <summary>Releases a server slot, or hands it to a waiter.</summary>
     public void ReleaseSlot(LoopServer server)
     {
-        // A slot above a limit that has since been lowered must not be handed over.
+        // Do not hand over the slot if maxconn has been lowered and the server is now above it.
         if (HasWaiters(server) && server.Load.Open <= server.MaxConnections && TryHandOverSlot(server))
             return;
         server.Load.Release();
-        // A session may have been queued meanwhile without seeing the free slot.
+        // Check again: a session may have been queued just before the release, without seeing the free slot.
         if (HasWaiters(server) && server.TryAcquireSlot() && !TryHandOverSlot(server))
             server.Load.Release();
     }
 
-    /// <summary>Gives a slot that a loop has handed over to this loop's oldest waiter.</summary>
+    /// <summary>Assigns a server slot, handed over by any loop, to this loop's oldest waiter.</summary>
     public void Grant(LoopServer server)
     {
         var own = server.Queue.First;
@@ -275,7 +275,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         }
     }
 
-    // The hashed server may be full. A session in the backend's queue may use any other.
+    // Acquires a slot on any server. A session in the backend's queue may use another server if its hash selects a full one.
     private LoopServer? TryAcquireAnySlot()
     {
         foreach (var server in _pool)

@@ -121,7 +121,7 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     }
 
     /// <summary>Opens another stream.</summary>
-    /// <param name="uses">The number of earlier requests on the connection, where relevant.</param>
+    /// <param name="uses">0 for the first stream of a new connection; 1 if the connection is reused.</param>
     public ServerConnection OpenStream(Exchange user, int uses)
     {
         if (IsIdleHttp2)

@@ -22,7 +22,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     public SharedQueueState Waiting { get; } = new(loops);
 
     /// <summary>
-    /// The server's object on each loop; null if that loop does not know it yet. Each entry is written by its loop's thread.
+    /// The server's <c>LoopServer</c> on each loop; null if that loop has not created it yet. Each entry is written by its loop's thread.
     /// </summary>
     public LoopServer?[] Locals { get; } = new LoopServer?[loops];
 
@@ -62,8 +62,8 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     }
 
     /// <summary>
-    /// Acquires a slot. A failed attempt never changes the count, even briefly. Otherwise a releasing loop could see the slot as taken by a
-    /// session that then waits, and neither would use it.
+    /// Acquires a slot. A failed attempt never raises the count, even briefly. Otherwise a loop that has just released a slot could see it
+    /// as taken while the other session starts to wait, and the slot would stay unused.
     /// </summary>
     public bool TryAcquire(int max)
     {

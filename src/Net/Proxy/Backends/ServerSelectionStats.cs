@@ -16,12 +16,10 @@ internal struct ServerSelectionStats
     /// <summary>Connection attempts after the first.</summary>
     public int Retries;
 
-    /// <summary>
-    /// The position on entering the server's queue; 0 if the session did not wait there. The next field is the same for the backend's
-    /// queue.
-    /// </summary>
+    /// <summary>The position on entering the server's queue; 0 if the session did not wait there.</summary>
     public int ServerQueue;
 
+    /// <summary>The position on entering the backend's queue; 0 if the session did not wait there.</summary>
     public int BackendQueue;
 
     /// <summary>True if the session moved to another server after a failure.</summary>

@@ -12,10 +12,12 @@ namespace HaActors.Net.Proxy.Backends;
 /// <summary>The state of a backend that all event loops share: the load and counters of its current and recent servers.</summary>
 internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops)
 {
-    // Discovery can produce any number of names. The delay before a server is discarded also lets the loops finish with it.
+    // The number of removed servers whose state is kept. It is bounded because discovery can produce any number of names. Keeping them for
+    // a while also lets the loops finish using them.
     private const int MaxRemovedServers = 256;
 
-    // Not a valid server name. It holds the counts of discarded servers, so that the backend's totals never decrease.
+    // A pseudo-server whose name no real server can have. It accumulates the counts of discarded servers, so that the backend's totals
+    // never decrease.
     private const string DiscardedServers = "(removed)";
 
     private readonly Dictionary<string, SharedServer> _servers = [];

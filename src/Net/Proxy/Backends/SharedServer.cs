@@ -25,7 +25,7 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
         if (!other.Load.WasUsed)
             return;
 
-        // Marks this server as used.
+        // Acquiring and releasing a slot marks this server as used.
         Load.TryAcquire(ServerLoad.NoLimit);
         Load.Release();
         for (var counter = 0; counter < ServerCounter.Count; counter++)

@@ -14,7 +14,7 @@ namespace HaActors.Net.Proxy.Compressors;
 /// </summary>
 internal sealed unsafe class BodyEncoder(EventLoop loop)
 {
-    // Four digits and CRLF precede a chunk. CRLF and the last chunk follow it.
+    // The chunk framing in bytes: four size digits and CRLF before the data; CRLF and the terminating chunk after it.
     private const int ChunkHead = 6;
     private const int ChunkTail = 2 + 5;
 

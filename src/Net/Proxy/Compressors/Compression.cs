@@ -66,7 +66,7 @@ internal sealed class Compression
             if (field.Removed)
                 continue;
             var value = head.Value(bytes, field);
-            // The ETag must become a weak one, which is possible only for a quoted tag.
+            // Compression turns the ETag into a weak one, which is possible only for a single, quoted tag.
             if (MessageHead.IsNamed(bytes, field, "etag"u8) && (++tags > 1 || !(value is [(byte)'"', .., (byte)'"'] || IsWeak(value))))
                 return false;
             if (!Allows(bytes.Slice(field.Start, field.NameLength), value, ref hasType))
@@ -79,7 +79,7 @@ internal sealed class Compression
             if (line.IndexOf((byte)':') is not (> 0 and var colon))
                 continue;
             var value = HeadSyntax.Trim(line[(colon + 1)..]);
-            // A rule's ETag is sent as written, and a strong one must not label two encodings.
+            // An ETag set by a rule is sent unchanged, so it must be weak: compressed and plain content must not share a strong ETag.
             if ((Ascii.EqualsIgnoreCase(line[..colon], "etag"u8) && !IsWeak(value)) || !Allows(line[..colon], value, ref hasType))
                 return false;
         }

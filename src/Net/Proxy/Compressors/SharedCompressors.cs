@@ -9,7 +9,7 @@ namespace HaActors.Net.Proxy.Compressors;
 /// </summary>
 internal sealed unsafe class SharedCompressors : IDisposable
 {
-    // As HAProxy's tune.comp.maxlevel: higher levels gain little for the proxy's CPU time.
+    // The same as HAProxy's tune.comp.maxlevel. Higher levels cost CPU time and gain little.
     private const int DeflateLevel = 1;
 
     // Must stay below 2. At qualities 0 and 1, brotli compresses each input on its own, without history, dictionary or context.

@@ -8,7 +8,7 @@ namespace HaActors.Net.Proxy.Failures;
 /// <param name="IsDenied">True if a rule or limit rejected a well-formed request.</param>
 public readonly record struct FailureKind(string Frontend, string Backend, string Server, int Status, SessionOutcome Outcome, bool IsDenied)
 {
-    /// <summary>Stands for the kinds that exceeded a recorder's capacity.</summary>
+    /// <summary>The catch-all for failures whose kind no longer fits in a recorder.</summary>
     public static readonly FailureKind Other = new("", "", "", 0, default, false);
 
     /// <summary>Returns a stable keyword for scripts and an explanation for operators.</summary>

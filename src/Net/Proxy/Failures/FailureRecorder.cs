@@ -18,7 +18,7 @@ internal sealed class FailureRecorder
     public bool IsEmpty => _entries.Count == 0;
 
     /// <summary>
-    /// True for a 5xx status and for whatever the proxy rejected or could not complete. A client that leaves is no failure.
+    /// True for a 5xx status and for anything that the proxy rejected or could not complete. A client disconnect is not a failure.
     /// </summary>
     public static bool IsFailure(int status, SessionOutcome outcome) =>
         status >= 500

@@ -122,7 +122,7 @@ internal sealed class ClientLimits
             (Table, Settings) = (table, table.Settings);
             _when = Settings.When is null ? null : CompiledCondition.Of(Settings.When, loop);
             IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
-            // A client that would be reset can be rejected before anything is read, unless the limit depends on the request.
+            // A request limit whose action resets the connection is also checked at accept, unless it depends on the request's content.
             IsForConnections = !IsForRequests
                 || (Settings.Key.On == StickKey.Source && _when is null && Settings.Then is LimitAction.Reject or LimitAction.Ban);
         }

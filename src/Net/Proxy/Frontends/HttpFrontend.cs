@@ -30,10 +30,10 @@ internal sealed class HttpFrontend : HttpStage
 
     public HttpSettings Settings { get; }
 
-    /// <summary>In milliseconds.</summary>
+    /// <summary>The timeout for a request head, in milliseconds.</summary>
     public long RequestTimeout => Settings.RequestTimeout.Ticks / TimeSpan.TicksPerMillisecond;
 
-    /// <summary>Milliseconds.</summary>
+    /// <summary>The idle timeout between requests, in milliseconds.</summary>
     public long KeepAliveTimeout => Settings.KeepAliveTimeout.Ticks / TimeSpan.TicksPerMillisecond;
 
     /// <summary>Empty if none is configured.</summary>

@@ -12,7 +12,8 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
     // New connections must not starve open ones (HAProxy: tune.maxaccept). 64 accepts with their connects take one or two milliseconds.
     private const int AcceptsPerTurn = 64;
 
-    // The delay until a loop notices a slot freed by another loop. Its own sessions resume it immediately.
+    // How often a listener that is paused at maxconn checks for a slot freed by another loop. A slot freed by its own loop resumes it
+    // immediately.
     private const long LimitPauseMilliseconds = 10;
 
     // Descriptors and kernel memory are freed when sessions end. Polling continuously would only waste CPU.

@@ -57,7 +57,9 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     /// <summary>The per-client limits.</summary>
     public ClientLimits Limits { get; private set; } = null!;
 
-    /// <summary>True if more than half of the frontend's or node's slots are in use, so none may be spent on delaying a client.</summary>
+    /// <summary>
+    /// True if more than half of the frontend's or node's slots are in use. Clients are then not tarpitted, as that holds a slot.
+    /// </summary>
     public bool IsHalfFull => limit.Open * 2 > Settings.MaxConnections || limit.IsNodeHalfFull;
 
     /// <summary>True if the frontend needs the server name from the ClientHello in mode tcp.</summary>

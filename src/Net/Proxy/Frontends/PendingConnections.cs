@@ -7,8 +7,9 @@ namespace HaActors.Net.Proxy.Frontends;
 /// </summary>
 internal sealed class PendingConnections(SessionLimit limit)
 {
-    // Allows for several intercontinental round trips and one lost packet, which is enough for a real client. A rush of real clients, as
-    // after a takeover, is limited by the proxy's own speed and must not be evicted for that.
+    // The time before a connection can be evicted. It allows for several intercontinental round trips and one lost packet, which is enough
+    // for a legitimate client. In a burst of such clients, as after a takeover, the proxy itself is the bottleneck, and they must not be
+    // evicted for its delay.
     private const long GraceMilliseconds = 1000;
 
     private readonly LinkedList<Session> _sessions = [];

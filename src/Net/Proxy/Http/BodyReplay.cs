@@ -10,10 +10,11 @@ namespace HaActors.Net.Proxy.Http;
 /// </summary>
 internal sealed unsafe class BodyReplay(MemoryBudget budget)
 {
-    // The default window of a stream, and the write that waits for more. This much needs no reservation.
+    // The bytes that can be copied without a reservation in the memory budget: a stream's default window plus one blocked write.
     private const int FreeBytes = 96 * 1024;
 
-    // A server gets no more than its initial window before it processes a request. Go's and Kestrel's are at most 1 MB.
+    // The maximum size of the copy. A server receives at most its initial window before it processes a request, and in Go and Kestrel that
+    // window is at most 1 MB.
     private const int MaxBytes = 2 * 1024 * 1024;
 
     private Chunk* _first;
@@ -22,7 +23,7 @@ internal sealed unsafe class BodyReplay(MemoryBudget budget)
     private int _size;
     private int _reserved;
 
-    /// <summary>The copy has everything that was sent so far.</summary>
+    /// <summary>True if the copy contains everything that has been sent so far.</summary>
     public bool IsComplete { get; private set; }
 
     public void Begin() => IsComplete = true;
@@ -68,7 +69,7 @@ internal sealed unsafe class BodyReplay(MemoryBudget budget)
         return true;
     }
 
-    /// <summary>The request can no longer be refused. A replay that is under way is finished before the copy is freed.</summary>
+    /// <summary>Called when the request can no longer be refused. A replay in progress is finished before the copy is freed.</summary>
     public void StopRecording()
     {
         IsComplete = false;
@@ -90,7 +91,7 @@ internal sealed unsafe class BodyReplay(MemoryBudget budget)
         (_size, _reserved, IsComplete) = (0, 0, false);
     }
 
-    /// <summary>Followed by its bytes.</summary>
+    /// <summary>The header of one recorded write. The data follows it in memory.</summary>
     private struct Chunk
     {
         public Chunk* Next;

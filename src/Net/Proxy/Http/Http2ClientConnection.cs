@@ -23,10 +23,10 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
     // The receive window of the connection, to which the growth of its streams' windows is added.
     private const int InitialWindow = 1024 * 1024;
 
-    // One client must not take the memory budget from all others.
+    // Caps the total window growth of one connection, so that one client cannot use up the shared memory budget.
     private const int MaxExtraWindow = 2 * ReceiveWindow.MaxSize;
 
-    // A request that is cancelled sooner was never meant to be answered (CVE-2023-44487). Deadlines of real calls are longer.
+    // A request that is cancelled within this time counts as a Rapid Reset attack (CVE-2023-44487). Legitimate deadlines are longer.
     private const long RapidResetMilliseconds = 10;
 
     private HttpSession _owner = null!;
@@ -83,7 +83,7 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
     {
         if (!Output.IsEmpty)
         {
-            // The first frames after a long silence have not been offered to the socket yet.
+            // Try to send before timing out: frames queued after a long idle period may not have been written to the socket yet.
             Send();
             return !Output.IsEmpty && Loop.Now >= Deadline ? SessionOutcome.ClientTimeout : null;
         }
@@ -116,14 +116,16 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
 
     protected override void OnWritingHead(Http2Stream stream) => _resets.Earn(1);
 
-    // A client may exceed the stream limit before it knows it, and its frames may cross a reset. Neither reaches a server.
+    // Two errors count less towards the flood limit, because neither reaches a server: a client may exceed the stream limit before it has
+    // received SETTINGS, and its frames may have been in flight when the stream was reset.
     protected override void OnStreamError(int stream, Http2Error error)
     {
         var isHarmless = error is Http2Error.RefusedStream or Http2Error.StreamClosed && Streams.Find(stream) is null;
         CountReset(isExpensive: !isHarmless, Http2Violation.StreamErrorFlood);
     }
 
-    // Cancelling a response that has begun is free: the client has waited for the server, as for any other request.
+    // A cancellation after the response has begun does not count towards the flood limit, because the client has waited for the server as
+    // for any other request.
     protected override void OnReset(Http2Stream stream, Http2Error error)
     {
         if (stream.IsHeadPending)
@@ -159,7 +161,7 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
 
         if (stream <= LastStreamId)
         {
-            // Trailers may have crossed our RST_STREAM. A new request cannot have (RFC 9113 section 5.1.1).
+            // Trailers may have been in flight when we sent RST_STREAM. A new request must use a higher ID (RFC 9113 section 5.1.1).
             if (request.HasMethod && !WasClosedByUs(stream))
                 Fail(stream == LastStreamId ? Http2Violation.ReusedStreamId : Http2Violation.DecreasingStreamId);
             else
@@ -171,7 +173,8 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
         request.End(hasBody: !isEnd);
         if (request.IsMalformed || DependsOnItself)
             RejectStream(stream, Http2Error.Protocol);
-        // The request may have crossed our last GOAWAY. Its further frames must not end the streams that are still served.
+        // The request may have been in flight when we sent the last GOAWAY. Refuse only this stream, so that its further frames do not end
+        // the streams that are still being served.
         else if (StreamCount >= MaxStreams || _isClosing)
             RejectStream(stream, Http2Error.RefusedStream);
         else

@@ -14,10 +14,15 @@ namespace HaActors.Net.Proxy.Http;
 /// HTTP/2, each request becomes a separate session. Owned by one loop and reused for successive clients.
 /// </summary>
 /// <remarks>
-/// Transitions: <list type="bullet"> <item>Free, on Start: Idle.</item> <item>Idle: Transaction on a valid or invalid head; Streams on
-/// HTTP/2; Free on timeout or close.</item> <item>Transaction, when complete: Idle, or Lingering or Free without keep-alive. On status 101:
-/// Tunnel.</item> <item>Tunnel, when both sides have closed: Free.</item> <item>Streams, on close or timeout: Free, or Lingering after a
-/// protocol violation.</item> <item>Lingering, on close or timeout: Free.</item> </list>
+/// Transitions:
+/// <list type="bullet">
+/// <item>Free, on Start: Idle.</item>
+/// <item>Idle: Transaction on a valid or invalid head; Streams on HTTP/2; Free on timeout or close.</item>
+/// <item>Transaction, when complete: Idle, or Lingering or Free without keep-alive. On status 101: Tunnel.</item>
+/// <item>Tunnel, when both sides have closed: Free.</item>
+/// <item>Streams, on close or timeout: Free, or Lingering after a protocol violation.</item>
+/// <item>Lingering, on close or timeout: Free.</item>
+/// </list>
 /// </remarks>
 internal class HttpSession : Session
 {

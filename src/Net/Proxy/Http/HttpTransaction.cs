@@ -82,7 +82,8 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         : IsTunnel ? Math.Max(_session.Client.LastActive, Server!.LastActive) + Exchange.TunnelTimeout()
         : Math.Min(ClientDeadline, ServerDeadline);
 
-    // A gRPC call counts before its response has begun, because servers send the head only with the first message.
+    // True if the tunnel timeout applies. For a gRPC call it applies even before the response has begun, because servers send the head only
+    // with the first message.
     private bool IsTunnel =>
         Server is not null && (Request.IsGrpc || Response.IsStreaming) && !IsResponseComplete && Exchange.TunnelTimeout() > 0;
 
@@ -270,7 +271,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         _session.Client.LastActive = _session.Client.Loop.Now;
         Response.Reset();
         Request.SendTo(Server);
-        // Data that a reused connection received before the request was sent is not a response.
+        // A failed write on a reused connection means that it was stale. Any data received on it earlier is not a response to this request.
         if (Request.Body.State == PumpState.SinkBroken && Server.Uses > 0)
             OnServerClosed();
         else if (Request.Body.State == PumpState.SinkBroken)
@@ -379,7 +380,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
             return;
         }
 
-        // The client has the whole request and can send it again.
+        // The proxy cannot replay the body, but an HTTP/2 client can retry the request after REFUSED_STREAM.
         if (Server.WasRefused && !Response.HasBegun && _session.Client.Stream is { } stream)
         {
             stream.ResetAsRefused();

@@ -154,7 +154,7 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
     private void Log(SessionOutcome outcome, SessionPhase phase, int wait, int connect, int response, int total)
     {
         var succeeded = outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed && _record.Status < 500;
-        // A request has no text if a reload enabled the log after it began.
+        // Skip a request whose log text was not captured, because a reload enabled the log after the request began.
         if ((_headAt >= 0 && _logText is null) || !Loop.SampleForLog(succeeded))
             return;
         var record = exchange.Session.Frontend.CreateRecord(exchange, outcome, phase, Loop.Now);

@@ -33,7 +33,7 @@ internal static class RequestRouting
         transaction.Request.Begin(head, bytes);
         (head.NormalizesPath, head.NormalizesHost) = (http.Settings.NormalizesPath, http.Settings.NormalizesHost);
 
-        // Before limits and rules, so that neither a redirect nor a login keeps the CA out.
+        // Handle ACME challenges before limits and rules, so that no redirect or login blocks the CA.
         if (loop.Certificates.Challenges is { } challenges && TryRespondToChallenge(transaction, challenges, head, bytes))
             return;
 
@@ -73,7 +73,7 @@ internal static class RequestRouting
         Dispatch(transaction, session, available, isFirst);
     }
 
-    /// <summary>Routes a suspended request again, now that an authentication verdict has arrived.</summary>
+    /// <summary>Routes a suspended request again, now that the authentication result has arrived.</summary>
     public static unsafe void Resume(HttpTransaction transaction, Session session)
     {
         var (http, loop) = (transaction.Http, session.Client.Loop);
@@ -85,7 +85,7 @@ internal static class RequestRouting
         http.Reserved?.RemoveFrom(head, bytes);
         transaction.Request.Begin(head, bytes);
         (head.NormalizesPath, head.NormalizesHost) = (http.Settings.NormalizesPath, http.Settings.NormalizesHost);
-        // Bytes are counted only when a request leaves the rules, so none have been counted before the first one.
+        // Bytes are counted only after a request has passed the rules, so a count of 0 identifies the client's first request.
         Dispatch(transaction, session, available, isFirst: session.BytesIn == 0 && !session.Client.IsStream);
     }
 
@@ -127,7 +127,10 @@ internal static class RequestRouting
         transaction.Exchange.AcquireServer(HashOf(backend, session, head, bytes), transaction.Request.CookieServer);
     }
 
-    /// <summary>The client chooses the Host header independently of the TLS server name, so the handshake alone protects nothing.</summary>
+    /// <summary>
+    /// Checks that the handshake satisfies the client authentication policy of the request's host. The Host header can differ from the TLS
+    /// server name, so checking only the handshake's name could be bypassed.
+    /// </summary>
     private static bool IsAuthenticatedForHost(TlsTerminator tls, ClientAuthPolicy? established, RequestHead head, ReadOnlySpan<byte> bytes)
     {
         head.TryGetValue(bytes, "host"u8, out var hosts);
@@ -179,7 +182,7 @@ internal static class RequestRouting
         var rule = rules.Apply(changes, view, ref chosen);
         if (rule is null && !changes.Failed)
             return false;
-        // A rule must not respond on the basis of an identity that did not fit.
+        // The identity headers may not have fit in the buffer, so the rule may have matched on incomplete data. Fail the request instead.
         if (changes.Failed && transaction.Authentication is { HasVerdicts: true })
             rule = null;
         if (rule?.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth && TryRequestVerdict(transaction, rule, view, changes))
@@ -225,7 +228,7 @@ internal static class RequestRouting
         transaction.AwaitResponse(isRepeatable: true, isFirst: false);
         if (rule.Login is not null)
         {
-            // If the service rejects the request, its response is forwarded like any other, and the request is never read to its end.
+            // Disable keep-alive: if the login service rejects the request, its response is forwarded and the request body is never read.
             (authentication.AwaitedLogin, transaction.ClientKeepAlive) = (rule, false);
             exchange.AcquireServer(hash);
         }

@@ -6,15 +6,18 @@ namespace HaActors.Net.Proxy.Http2;
 /// </summary>
 internal struct FloodMeter
 {
-    /// <summary>The cost of a frame of which an idle peer may send 1000 in a burst and then 33 a second, as in nghttp2.</summary>
+    /// <summary>
+    /// The token cost of an expensive frame. An idle peer may send 1000 of them in a burst and then 33 per second, as in nghttp2.
+    /// </summary>
     public const int Expensive = 30;
 
-    /// <summary>The cost of a frame of which an idle peer may send 30,000 in a burst and then 1000 a second.</summary>
+    /// <summary>The token cost of a cheap frame. An idle peer may send 30,000 of them in a burst and then 1000 per second.</summary>
     public const int Cheap = 1;
 
     private const int Burst = 1000 * Expensive;
 
-    // A peer reacts to frames long after they were written, but it must not save up for a flood.
+    // The cap on saved tokens. It exceeds one burst because a peer may react to our frames long after they were written, but it keeps the
+    // peer from saving up for a flood.
     private const int MaxBalance = 10 * Burst;
 
     private long _refilledAt;
@@ -23,7 +26,7 @@ internal struct FloodMeter
     /// <param name="now">The loop's clock, in milliseconds.</param>
     public void Begin(long now) => (_refilledAt, _balance) = (now, Burst);
 
-    /// <summary>Credits useful traffic with a number of <see cref="Expensive"/> frames.</summary>
+    /// <summary>Adds tokens for useful traffic: enough for the given number of <see cref="Expensive"/> frames.</summary>
     public void Earn(int frames) => _balance = Math.Min(_balance + (frames * Expensive), MaxBalance);
 
     /// <returns>False if the peer has exceeded the limit.</returns>

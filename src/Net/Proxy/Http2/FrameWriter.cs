@@ -10,7 +10,8 @@ namespace HaActors.Net.Proxy.Http2;
 /// </summary>
 internal sealed unsafe class FrameWriter(LoopMemory memory)
 {
-    // Lets a full frame fit next to a few small ones. The space beyond it is for replies to the peer's frames, which never wait.
+    // Extra space, so that a full-size frame fits next to a few small ones. The buffer beyond this margin is for replies to the peer's
+    // frames, which are never delayed.
     private const int Margin = 512;
 
     // Space for replies to frames and for the resets and window updates of streams, 13 bytes each.

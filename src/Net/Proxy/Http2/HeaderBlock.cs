@@ -10,7 +10,7 @@ namespace HaActors.Net.Proxy.Http2;
 /// </summary>
 internal sealed unsafe class HeaderBlock(StreamMemory memory)
 {
-    // Frames beyond these must carry MinFrameSize bytes on average. A peer that sends less only keeps the proxy busy.
+    // A block may have this many frames, plus one for every MinFrameSize bytes. More and smaller frames are treated as a flood.
     private const int FreeFrames = 32;
     private const int MinFrameSize = 128;
 
@@ -75,7 +75,8 @@ internal sealed unsafe class HeaderBlock(StreamMemory memory)
         if (!_isRented)
             _bytes = memory.Rent();
         _isRented = true;
-        // Larger than the longest head: a block that can be decoded fails only its own stream, and not the connection.
+        // The buffer is larger than the longest allowed head, so an oversized head can usually still be decoded. It then fails only its own
+        // stream, not the connection.
         var room = StreamMemory.BlockSize - _count;
         if (count > room)
             return false;

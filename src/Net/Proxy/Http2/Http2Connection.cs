@@ -13,7 +13,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
 {
     private const int TableSize = 4096;     // the default of SETTINGS_HEADER_TABLE_SIZE
 
-    // More than a client may have open, because all of its streams may be reset together.
+    // Exceeds a client's limit of concurrent streams, because all of them may be reset at the same time.
     private const int MaxRecentlyClosed = 128;
 
     private readonly FrameInput _input;
@@ -73,7 +73,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
     /// <summary>Reports the violation for which the connection is closed.</summary>
     protected abstract void ReportAbuse(Http2Violation violation);
 
-    /// <summary>The proxy has reset a stream because of what the peer sent.</summary>
+    /// <summary>Called after the proxy has reset a stream because of an error by the peer.</summary>
     protected virtual void OnStreamError(int stream, Http2Error error)
     {
     }
@@ -83,7 +83,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
     {
     }
 
-    /// <summary>The connection ends while a stream is open.</summary>
+    /// <summary>Called for each stream that is still open when the connection ends.</summary>
     protected virtual void Abandon(Http2Stream stream) => stream.OnAborted();
 
     /// <summary>Handles a setting of the peer that the base class does not process.</summary>
@@ -124,7 +124,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
         Output.Clear();
     }
 
-    /// <summary>Ends the connection for an error of the peer, RFC 9113 section 5.4.1.</summary>
+    /// <summary>Closes the connection because of a protocol error by the peer (RFC 9113 section 5.4.1).</summary>
     public void Fail(Http2Violation violation)
     {
         if (HasFailed)
@@ -144,7 +144,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
         _goAwaySent = true;
     }
 
-    /// <summary>Ends a stream for an error of the peer, RFC 9113 section 5.4.2.</summary>
+    /// <summary>Resets a stream because of a protocol error by the peer (RFC 9113 section 5.4.2).</summary>
     public void FailStream(Http2Stream stream, Http2Error error)
     {
         if (stream.IsReset)
@@ -324,8 +324,8 @@ internal abstract unsafe class Http2Connection : Http2Sender
     }
 
     /// <summary>
-    /// Handles a frame for a closed stream. A client gets STREAM_CLOSED, unless the frame may have crossed our RST_STREAM. A server's
-    /// frame is discarded (RFC 9113 section 5.1): thousands of its streams may be cancelled together.
+    /// Handles a frame for a closed stream. A client gets STREAM_CLOSED, unless the frame may have been in flight when we reset the stream.
+    /// A server's frame is discarded (RFC 9113 section 5.1), because thousands of its streams may be cancelled together.
     /// </summary>
     protected void RejectClosedStream(int stream)
     {
@@ -352,7 +352,8 @@ internal abstract unsafe class Http2Connection : Http2Sender
 
     private void SendWindowUpdate()
     {
-        // A server's connection is never held up: it carries the responses of many clients, some of which may have paused.
+        // Window updates are never withheld from a server. Its connection carries the responses of many clients, and those that have
+        // stopped reading must not stall the others.
         if (!HasFailed && Window.TakeCredit(limitsUnread: IsPeerClient && Loop.Streams.Memory.IsOverBudget) is > 0 and var credit)
             WriteFrame(FrameType.WindowUpdate, 0, (uint)credit);
     }

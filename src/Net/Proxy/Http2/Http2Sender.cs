@@ -76,8 +76,8 @@ internal abstract class Http2Sender(EventLoop loop)
     protected void OnSettingsAcknowledged() => _roundTrip = RoundTrip(Microseconds);
 
     /// <summary>
-    /// Notes a frame with headers or payload, in either direction. gRPC measures the bandwidth by following each with a PING, and
-    /// sometimes with SETTINGS.
+    /// Raises the allowance for control frames after a HEADERS or DATA frame in either direction. gRPC follows each with a PING, and
+    /// sometimes with SETTINGS, to measure the bandwidth.
     /// </summary>
     protected void OnPayloadFrame() => _controlFrames.Earn(2);
 
@@ -91,7 +91,7 @@ internal abstract class Http2Sender(EventLoop loop)
         OnPayloadFrame();
     }
 
-    /// <summary>The head of a request or response is about to be framed.</summary>
+    /// <summary>Called just before the head of a request or response is written as a HEADERS frame.</summary>
     protected abstract void OnWritingHead(Http2Stream stream);
 
     /// <summary>True if the connection can close once its output is sent.</summary>

@@ -185,7 +185,9 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
         Notify(EpollEvents.In | EpollEvents.ReadHangUp);
     }
 
-    /// <summary>The connection ends after the peer's whole message has arrived. A slow reader still gets the rest of it.</summary>
+    /// <summary>
+    /// Detaches the stream from a connection that ended after the peer's whole message had arrived. A slow reader can still read the rest.
+    /// </summary>
     public void Detach()
     {
         LeaveParent();
@@ -200,7 +202,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
         _isReset = true;
     }
 
-    /// <summary>Ends the message as <see cref="Source"/> did, if that has ended by now.</summary>
+    /// <summary>If <see cref="Source"/> has ended, forwards its trailers or its end of stream.</summary>
     public void RelayEnd()
     {
         if (AwaitsSource && _output.TryRelayEnd(this))

@@ -53,7 +53,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
         Add(bytes, count);
         _headBytes += count;
         _isChunked = isChunked;
-        // Without a body, the reader does not wait for its end.
+        // A message without a body is complete with its head, so no separate end of stream is delivered.
         _isEnded = _isEndDelivered = isEnd;
     }
 
@@ -103,7 +103,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
         {
             consumed = Math.Min(Unread, size);
             Dequeue(buffer, consumed);
-            // A reader that forwards until close must also read the end of the stream.
+            // The end counts as delivered only after a read returns 0, which a reader that forwards until close relies on.
             _isEndDelivered = _isEnded && consumed == 0;
             return consumed;
         }
@@ -120,7 +120,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
             count += 2;
         }
 
-        // HTTP/1 gets short trailers only. Another stream takes them from Trailers, whatever their length.
+        // Long trailers are omitted from the HTTP/1 text. An HTTP/2 destination reads them from the Trailers property at any length.
         var trailers = _trailersLength + 2 <= ChunkFilter.MaxTrailerBytes ? Trailers : default;
         if (_isEnded && !_isEndDelivered && UnreadBody == 0 && size - count >= 5 + trailers.Length)
         {

@@ -10,7 +10,7 @@ namespace HaActors.Net.Proxy.Http2;
 /// <param name="IsServer">The peer is a server of the backend <paramref name="Name"/>, not a client of the frontend.</param>
 /// <param name="Peer">The peer of the latest connection.</param>
 /// <param name="Frame">The last frame that this peer sent; null if there was none.</param>
-/// <param name="Count">Connections since the start. A flood is undercounted.</param>
+/// <param name="Count">The number of such connections since startup; too low during a flood.</param>
 public sealed record ViolationReport(
     bool IsServer, string Name, string Description, IPEndPoint Peer, Http2Error Error, FrameHeader? Frame, long Count);
 

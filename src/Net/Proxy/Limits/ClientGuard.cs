@@ -70,7 +70,9 @@ public sealed class ClientGuard
         }
     }
 
-    /// <summary>This node's counts that its peers need. This and the other methods for counts must not be called concurrently.</summary>
+    /// <summary>
+    /// This node's changed counts, to be sent to its peers. The methods that replicate counts must not be called concurrently.
+    /// </summary>
     public IEnumerable<LimitCountBatch> TakeChangedCounts() => Tables().SelectMany(table => table.Counters.TakeChanges(Clock));
 
     /// <summary>The counts of all nodes, read lazily.</summary>
@@ -102,7 +104,7 @@ public sealed class ClientGuard
         return full;
     }
 
-    /// <summary>All limits and how often they refused, by frontend.</summary>
+    /// <summary>All limits by frontend, with the number of connections and requests that each has refused.</summary>
     public ImmutableArray<LimitInfo> Read()
     {
         lock (_lock)

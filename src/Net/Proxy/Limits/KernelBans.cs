@@ -40,7 +40,7 @@ public sealed partial class KernelBans : IDisposable
     public KernelBans(ClientGuard guard, KernelDriftEvents news, ILogger logger)
     {
         (_guard, _logger, _states) = (guard, logger, new KernelStateMonitor(news));
-        // Must happen now, because it needs a low descriptor number.
+        // Open nftables now, before clients connect: libnftables uses select(2), so it needs a descriptor number below 1024.
         if (!_nft.OwnsTables)
             _ = _nft.DeleteTable("inet", Table);       // left over from a previous run
         guard.Bans.Changed += OnBanChanged;

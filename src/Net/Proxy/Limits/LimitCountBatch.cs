@@ -16,7 +16,7 @@ public sealed record LimitCountBatch(
 
     private const int RecordBytes = 32;
 
-    // Two windows of the longest period.
+    // The maximum age of a count in milliseconds: two windows of the longest period, one hour.
     private const long MaxAge = 2 * 60 * 60 * 1000;
 
     internal static byte[] Pack(List<(UInt128 Source, CountSpan Span)> counts, long now)

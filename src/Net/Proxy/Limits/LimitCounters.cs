@@ -8,8 +8,8 @@ namespace HaActors.Net.Proxy.Limits;
 /// called by one actor. All times are milliseconds of the loops' clock.
 /// </summary>
 /// <remarks>
-/// A rate stays valid for its period even if the node that counted it dies, and every node passes it on in a full copy. Open connections
-/// die with their node, so their counts are leases that only their own node renews.
+/// A rate stays valid for its period even if the node that counted it dies, and every node includes it when it sends a peer its full state.
+/// Open connections die with their node, so their counts are leases that only their own node renews.
 /// </remarks>
 internal sealed class LimitCounters
 {
@@ -76,7 +76,9 @@ internal sealed class LimitCounters
     /// <summary>Returns how many counts were lost since the last call because a table was full.</summary>
     public long TakeDropped() => Interlocked.Exchange(ref _uncounted, 0) + (_rates?.TakeEvictions() ?? 0) + _remote.TakeEvictions();
 
-    /// <summary>This node's counts that changed since the last call, and the leases that are due.</summary>
+    /// <summary>
+    /// This node's counts that changed since the last call, and the counts of open connections whose lease is due for renewal.
+    /// </summary>
     public IEnumerable<LimitCountBatch> TakeChanges(Func<long> clock) =>
         Batches(_open is null ? LocalRates(_changed.Take(), clock) : Leases(clock()), clock);
 
@@ -92,7 +94,9 @@ internal sealed class LimitCounters
             _remote.Merge(source, new NodeCount(batch.Origin, batch.Window, batch.Version, span), now);
     }
 
-    /// <summary>Takes over the rates of a table of another size, before loops use this one. They count like those of a peer.</summary>
+    /// <summary>
+    /// Copies the rates from the previous table after a resize, before the loops use this one. They are stored like a peer's counts.
+    /// </summary>
     public void CopyFrom(LimitCounters former, long now)
     {
         foreach (var batch in former.ReadAll(() => now))
@@ -119,7 +123,7 @@ internal sealed class LimitCounters
             if (_rates!.KeyAt(slot) != KeyOf(source))
                 continue;
 
-            // Read after the slot's mark was cleared: an earlier time could miss a count in a new window.
+            // Read the clock after the slot's change flag was cleared. An earlier time could miss a count in a window that has just begun.
             var now = clock();
             for (var window = (now / _period) - 1; window <= now / _period; window++)
             {

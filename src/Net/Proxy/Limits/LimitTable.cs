@@ -13,13 +13,13 @@ internal sealed class LimitTable
     // Keeps a repeat offender from filling the log, even if the period is only a second.
     private const long MinReportInterval = 10_000;
 
-    // Limits on open connections have no period.
+    // The report interval for limits on open connections, which have no period to derive it from.
     private const long ConnectionReportInterval = 60_000;
 
-    // A source that exceeds the limit again after its ban is banned again.
+    // Short, because a report triggers the ban: a source that exceeds the limit again after its ban must be banned again.
     private const long BanReportInterval = 1000;
 
-    // the upper half identifies the source, the lower the report interval
+    // The sources already reported. The upper 32 bits identify the source, and the lower 32 the interval in which it was reported.
     private readonly long[] _reported = new long[ReportSlots];
     private readonly long _reportInterval;
     private readonly LimitHitQueue _hitQueue;
@@ -43,7 +43,7 @@ internal sealed class LimitTable
 
     public LimitSettings Settings { get; }
 
-    /// <summary>Survive a reload unless it changes what is counted.</summary>
+    /// <summary>The counts per source. They survive a reload unless it changes what is counted.</summary>
     public LimitCounters Counters { get; }
 
     /// <summary>Reads the key of clients that are identified by a header or cookie.</summary>
@@ -72,7 +72,7 @@ internal sealed class LimitTable
         var key = Counters.KeyOf(source.Number);
         ref var reported = ref _reported[key % ReportSlots];
         var mark = (long)((key & 0xFFFFFFFF00000000) | (uint)(now / _reportInterval));
-        // Another loop may refuse it at the same time.
+        // Another loop may refuse the same source concurrently. Only one of them reports it.
         if (Volatile.Read(ref reported) is var before
             && (before == mark || Interlocked.CompareExchange(ref reported, mark, before) != before))
         {

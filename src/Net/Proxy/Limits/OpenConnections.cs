@@ -12,7 +12,7 @@ internal sealed class OpenConnections(int clients = RateTable.DefaultCapacity)
     private const int Ways = 8;
 
     private readonly ulong _seed = (ulong)Random.Shared.NextInt64();     // random, so attackers cannot choose colliding addresses
-    // the upper half is the client's tag, the lower its count; a count of 0 frees the slot
+    // The upper 32 bits of a cell identify the client, and the lower 32 hold its count. A count of 0 marks a free slot.
     private readonly long[] _cells = new long[(clients + Ways - 1) / Ways * Ways];
 
     public int Slots => _cells.Length;

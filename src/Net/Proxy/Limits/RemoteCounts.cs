@@ -38,7 +38,7 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
         if (!_sources.TryGetValue(source, out var counts))
         {
             _sources[source] = [count];
-            // The slack spreads the cost of an eviction over many insertions.
+            // Allow an eighth more than the maximum, so that the cost of an eviction pass is spread over many insertions.
             if (++_size > maxSources + (maxSources / 8))
                 Evict(now);
             return;

@@ -13,7 +13,7 @@ internal static class JsonLogFields
     /// <summary>In bytes. With its syslog header, a line stays below rsyslog's default limit of 8096.</summary>
     public const int MaxLineLength = 7900;
 
-    // The rest is reserved for the keys and punctuation after the last text.
+    // The line length at which text values are truncated. The last 400 bytes are reserved for the remaining keys and punctuation.
     private const int TextLimit = MaxLineLength - 400;
 
     /// <summary>The fields of both modes.</summary>
@@ -68,7 +68,7 @@ internal static class JsonLogFields
             line.Add(fields[i].Name, "\":");
             var value = line.Written.Length;
             fields[i].Write(ref line, record, text, clock);
-            // A time of -1 is a step that was not reached.
+            // Omit a field that is empty or negative. A time of -1 means that the step was not reached.
             if (line.Written[value..] is [] or [(byte)'"', (byte)'"'] or [(byte)'-', ..])
                 line.Truncate(start);
         }

@@ -49,14 +49,14 @@ internal ref struct LogLineWriter(Span<byte> buffer)
             _length += digits;
     }
 
-    /// <summary>Names from the configuration, which are ASCII.</summary>
+    /// <summary>Writes a name from the configuration, which is always ASCII.</summary>
     public void Add(string name)
     {
         foreach (var character in name)
             Add((byte)character);
     }
 
-    /// <summary>A number that <see cref="LogFlags.Hex"/> applies to.</summary>
+    /// <summary>Writes a number, in hexadecimal if <see cref="LogFlags.Hex"/> is set.</summary>
     public void AddDecimalOrHex(long number)
     {
         var format = (Flags & LogFlags.Hex) != 0 ? new StandardFormat('X', 4) : default;
@@ -64,7 +64,7 @@ internal ref struct LogLineWriter(Span<byte> buffer)
             _length += digits;
     }
 
-    /// <summary>Three digits.</summary>
+    /// <summary>Writes milliseconds as three digits.</summary>
     public void AddMilliseconds(int milliseconds)
     {
         if (Utf8Formatter.TryFormat(milliseconds, _buffer[_length..], out var digits, new StandardFormat('D', 3)))

@@ -83,7 +83,7 @@ public sealed class SyslogSink : ILogSink
     public int Write(ReadOnlySpan<byte> line)
     {
         var lost = _batch.IsFull ? Flush() : 0;
-        // A truncated JSON object could not be parsed at all.
+        // Allow JSON lines to be longer, because a truncated JSON object cannot be parsed at all.
         var datagram = new LogLineWriter(line is [.., (byte)'}'] ? _batch.Next : _batch.Next[..MaxLineLength]);
         datagram.Add(GetPrefix());
         datagram.Add(line);

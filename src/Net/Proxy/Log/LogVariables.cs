@@ -7,7 +7,7 @@ namespace HaActors.Net.Proxy.Log;
 /// <param name="text">The text whose lengths are in <see cref="HttpRecord"/>.</param>
 internal delegate void LogVariable(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock);
 
-/// <summary>A variable of log formats, or a field of the JSON format. Its example is a value.</summary>
+/// <summary>A variable of log formats, or a field of the JSON format. The example shows a typical value.</summary>
 /// <param name="NeedsDetails">True if it reads a <see cref="RequestDetail"/>.</param>
 internal sealed record LogField(string Syntax, string Description, string Example, LogVariable Write, bool NeedsDetails = false)
     : SyntaxEntry(Syntax, Description, Example);

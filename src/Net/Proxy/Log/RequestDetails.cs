@@ -2,7 +2,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy.Log;
 
-/// <summary>A value that is stored for the log only if the format uses any of them.</summary>
+/// <summary>Additional request values for the log. They are captured only if the log format uses at least one of them.</summary>
 internal enum RequestDetail
 {
     Host,
@@ -18,7 +18,7 @@ internal static class RequestDetails
     /// <summary>In bytes. Longer values are truncated.</summary>
     public const int MaxValueLength = 256;
 
-    /// <summary>The headers among the details, in their order.</summary>
+    /// <summary>Captures the details that are request headers, in the order of the enum.</summary>
     public static HeaderCaptures Headers { get; } =
         new([.. new[] { "Host", "User-Agent", "Referer", "traceparent" }.Select(name => new HeaderCapture(name, MaxValueLength))]);
 

@@ -32,7 +32,7 @@ internal sealed class RequestLogText
         line[..LineLength].CopyTo(_bytes);
     }
 
-    // Kept at the end of the buffer until the length of the response headers is known.
+    // Captures the request details. They are stored at the end of the buffer until the length of the response headers is known.
     public void AddDetails(RequestHead head, ReadOnlySpan<byte> bytes) =>
         DetailsLength = RequestDetails.Headers.Write(head, bytes, _bytes.AsSpan(^MaxDetailsLength));
 

@@ -34,7 +34,7 @@ internal struct SessionRecord
     /// <summary>The total time (Tt; Ta in mode http).</summary>
     public int Total;
 
-    /// <summary>From the server to the client.</summary>
+    /// <summary>The bytes sent from the server to the client.</summary>
     public long Bytes;
     public SessionOutcome Outcome;
     public SessionPhase Phase;

@@ -23,7 +23,7 @@ internal enum PatternStepKind
     Match,
 }
 
-/// <param name="First">For Fork, an offset from this step. For Note, the capture slot.</param>
+/// <param name="First">For Fork, an offset from this step. For SavePosition, the capture slot.</param>
 /// <param name="Bytes">Indexed by byte value: true if the step accepts it.</param>
 internal readonly record struct PatternStep(PatternStepKind Kind, int First = 0, int Second = 0, bool[]? Bytes = null);
 

@@ -1,6 +1,6 @@
 namespace HaActors.Net.Proxy.Matching;
 
-/// <summary>The form in which the text of a rule reads the request's path and host.</summary>
+/// <summary>The form of the request's path and host that a rule's template reads.</summary>
 internal enum UriForm
 {
     /// <summary>As the server receives them. Used for everything that is sent on: headers, paths and redirects.</summary>

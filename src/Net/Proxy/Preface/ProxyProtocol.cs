@@ -27,7 +27,7 @@ internal static class ProxyProtocol
     /// <summary>The maximum length of a written header: a version 1 line (section 2.1).</summary>
     public const int MaxWrittenLength = 107;
 
-    // Section 2.1: 107 characters with CRLF, and the receiver may rely on it.
+    // Section 2.1 limits a version 1 line to 107 characters including CRLF, and the receiver may rely on that.
     private const int MaxV1Length = 107;
 
     // Includes TLVs. A longer header is treated as an attack.

@@ -108,7 +108,8 @@ internal abstract class CompiledCondition
 
     private sealed class PercentTest(HttpCondition.Percent test, byte[] buffer) : CompiledCondition
     {
-        // Fixed, so that all nodes agree. It differs from the balancers' seed, or a share would reach only some of its servers.
+        // A fixed seed, so that all nodes select the same requests. It differs from the balancers' seed; otherwise the selected requests
+        // would hash to only some of the servers.
         private const ulong Seed = 100;
 
         private readonly TextFormat _key = TextFormat.Parse(test.Key);

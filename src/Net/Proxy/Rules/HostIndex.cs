@@ -3,18 +3,18 @@ using HaActors.Net.Proxy.Matching;
 namespace HaActors.Net.Proxy.Rules;
 
 /// <summary>
-/// Skips the rules for other hosts, so that the cost of a request does not grow with the number of sites. It only rules out: the caller
+/// Skips the rules for other hosts, so that the cost of a request does not grow with the number of sites. It is only a filter: the caller
 /// still evaluates the condition of each remaining rule, in order. Lookups allocate nothing.
 /// </summary>
 internal sealed class HostIndex
 {
-    // Evaluating fewer rules costs about as much as a lookup.
+    // The minimum number of consecutive host rules for which a lookup is used. Evaluating fewer costs about as much as the lookup.
     private const int MinRunLength = 4;
 
     // The positions of the rules in ascending order, by the hash of each name or domain that they require.
     private readonly Dictionary<ulong, int[]> _positions;
 
-    // For each position, the next rule that requires no host. It is the position itself where a lookup would not pay.
+    // For each rule, the position of the next rule without a host condition, or its own position if a lookup is not worthwhile.
     private readonly int[] _runEnds;
 
     /// <param name="conditions">The condition of each rule; null for an unconditional rule.</param>
@@ -30,7 +30,7 @@ internal sealed class HostIndex
         {
             if (hashes[i] is null)
                 end = i;
-            // After a rule for the same host, a lookup would only find this rule.
+            // Skip the lookup if the previous rule requires the same hosts, because it would only return this rule.
             var repeatsHost = i > 0 && hashes[i] is { } own && hashes[i - 1]?.SetEquals(own) == true;
             _runEnds[i] = end - i < MinRunLength || repeatsHost ? i : end;
         }

@@ -60,7 +60,7 @@ internal readonly ref struct MessageView(
 
     public ReadOnlySpan<byte> NormalizedPath => Normalized is { Differs: true } target ? target.Path : RawPath;
 
-    /// <summary>The request's normalized target. With raw matching it never differs.</summary>
+    /// <summary>The request's normalized target. If path normalization is off, it is never loaded and reports no difference.</summary>
     public NormalizedTarget Normalized
     {
         get

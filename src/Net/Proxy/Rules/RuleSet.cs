@@ -85,7 +85,7 @@ internal sealed class RuleSet
                 case HttpAction.ReplacePath when rule.Pattern!.Match(message.Path):
                     changes.SetPath(rule, message, message.Path);
                     break;
-                // Second, so that the groups keep escapes such as %2F wherever the pattern matches without decoding.
+                // The normalized path is tried second, so that capture groups keep escapes such as %2F if the undecoded path matches.
                 case HttpAction.ReplacePath when message.Normalized.Differs && rule.Pattern!.Match(message.NormalizedPath):
                     changes.SetPath(rule, message, message.NormalizedPath);
                     break;

@@ -137,7 +137,8 @@ internal sealed class TextCondition : CompiledCondition
         return false;
     }
 
-    // %2e and %2E are the same (RFC 3986 section 2.1). A regular expression cannot be rewritten, so the text is tried in both cases.
+    // %2e and %2E are the same (RFC 3986 section 2.1). A regular expression cannot be normalized, so the text is tried with upper-case and
+    // with lower-case escapes.
     private bool MatchesInAnyEscapeCase(ReadOnlySpan<byte> sent) =>
         _asWritten.Matches(sent)
         || (_upperEscapes is not null
@@ -198,7 +199,7 @@ internal sealed class TextCondition : CompiledCondition
             || (!host.SequenceEqual(value) && _asWritten.Matches(value));
     }
 
-    // The dot at the end of a prefix such as "www." is not the end of the name.
+    // Normalizes a configured host value. Prefixes and substrings are only lowercased, so that "www." keeps its trailing dot.
     private static byte[] HostValue(string value, HttpMatch match)
     {
         var bytes = Encoding.Latin1.GetBytes(value.ToLowerInvariant());
@@ -217,7 +218,8 @@ internal sealed class TextCondition : CompiledCondition
         var normalized = new byte[escaped.Length];
         var length = UriNormalizer.DecodePath(escaped.AsSpan(0, query), normalized);
         length += UriNormalizer.Query(escaped.AsSpan(query), normalized.AsSpan(length));
-        // "path-sub %2F" searches for that spelling. Decoded, it would match every path.
+        // Keep the escapes of a substring or suffix value: "path-sub %2F" must find that spelling. Decoded to "/", it would match every
+        // path.
         return length < escaped.Length && match is HttpMatch.Contains or HttpMatch.End ? escaped : normalized[..length];
     }
 }

@@ -113,7 +113,8 @@ public sealed class TextFormat
     }
 
     /// <summary>
-    /// Looks up the normalized path or host. A host is tried with its port first; the last resort is the text as it was sent.
+    /// Writes a map lookup of the path or host. It tries the normalized host with its port, then the normalized form without a port, and
+    /// finally the text as it was sent.
     /// </summary>
     private static void WriteMapped(
         scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters)

@@ -9,7 +9,7 @@ namespace HaActors.Net.Proxy.Rules;
 /// <summary>Compares a text with the values of a condition, without allocation. Used by one loop.</summary>
 internal sealed class TextMatcher
 {
-    // Comparing fewer values costs about as much as a lookup.
+    // The minimum number of values for which a hash table is used. Comparing fewer costs about as much as a lookup.
     private const int MinHashedValues = 8;
 
     private readonly HttpMatch _match;
@@ -36,7 +36,9 @@ internal sealed class TextMatcher
         _buffer = buffer;
     }
 
-    /// <summary>The values, if a text matches only by being one of them or by ending with one that starts with a dot; else null.</summary>
+    /// <summary>
+    /// The values, if they are all exact names or all domain suffixes (starting with a dot) and no converter applies; otherwise null.
+    /// </summary>
     public IEnumerable<byte[]>? NamesOrDomains =>
         _converters.Length == 0
         && (_match == HttpMatch.Exact || (_match == HttpMatch.End && Array.TrueForAll(_values, value => value is [(byte)'.', ..])))

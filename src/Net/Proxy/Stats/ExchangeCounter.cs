@@ -22,8 +22,10 @@ internal static class ExchangeCounter
     /// <summary>The time of the last session on the system's coarse clock; 0 if there was none.</summary>
     public const int LastSession = 12;
 
-    /// <summary>Backend only: requests denied by a rule. The next counter is for requests that found no server.</summary>
+    /// <summary>Backend only: requests denied by a rule.</summary>
     public const int Denied = 13;
+
+    /// <summary>Backend only: requests that found no server.</summary>
     public const int NoServer = 14;
 
     /// <summary>Four pairs of sample sum and maximum, in milliseconds: queue, connect, response head and total time.</summary>
@@ -94,7 +96,7 @@ internal static class ExchangeCounter
             cell.Set(first + Times + (2 * time) + 1, 0);
     }
 
-    // Once there are enough samples, each new one replaces an average one.
+    // A moving average: once there are enough samples, each new one replaces one sample of average value in the sum.
     private static void AddTime(CounterCell cell, int at, long samples, int milliseconds)
     {
         var time = Math.Max(milliseconds, 0);

@@ -20,8 +20,10 @@ public sealed record ExchangeCounters
     /// <summary>Responses that were truncated or malformed.</summary>
     public long BadAnswers { get; init; }
 
-    /// <summary>Connections opened. The next counter is for requests that reused a pooled connection.</summary>
+    /// <summary>Connections opened.</summary>
     public long Connects { get; init; }
+
+    /// <summary>Requests that reused a pooled connection.</summary>
     public long Reuses { get; init; }
 
     /// <summary>Requests that a rule denied.</summary>

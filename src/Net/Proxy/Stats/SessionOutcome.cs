@@ -21,7 +21,7 @@ public enum SessionOutcome : byte
     /// <summary>The server was silent for longer than its timeout.</summary>
     ServerTimeout,
 
-    /// <summary>No server accepted a connection: each that was tried refused or was not reachable.</summary>
+    /// <summary>No server accepted a connection: every server that was tried refused it or was unreachable.</summary>
     ConnectFailed,
 
     /// <summary>Like <see cref="ConnectFailed"/>, but the last attempt timed out.</summary>
@@ -30,10 +30,10 @@ public enum SessionOutcome : byte
     /// <summary>The pool of the backend was empty.</summary>
     NoServer,
 
-    /// <summary>The node had no descriptors or memory left for it.</summary>
+    /// <summary>The node had no descriptors or memory left for the session.</summary>
     NoResources,
 
-    /// <summary>An operator or a shutdown ended it.</summary>
+    /// <summary>An operator or a shutdown ended the session.</summary>
     Killed,
 
     /// <summary>No server slot became free before the queue timeout.</summary>
@@ -45,7 +45,7 @@ public enum SessionOutcome : byte
     /// <summary>Mode http: the request was invalid, too large or denied by a rule. The client got an error response.</summary>
     BadRequest,
 
-    /// <summary>Mode http: the head of a request did not come in time.</summary>
+    /// <summary>Mode http: the request head did not arrive in time.</summary>
     RequestTimeout,
 
     /// <summary>Mode http: the server's response was invalid.</summary>

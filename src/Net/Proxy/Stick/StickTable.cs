@@ -26,7 +26,7 @@ internal sealed class StickTable
     // Buckets fill unevenly. With this many slots per entry, fewer than 1% are evicted before the table is full.
     private const int SlotsPerEntry = 2;
 
-    // An entry is refreshed and replicated only after this fraction of its lifetime, not for every session.
+    // An entry is refreshed and replicated at most this many times per lifetime, rather than for every session.
     private const int RefreshesPerLifetime = 8;
 
     // Limits the distinct server names per backend, so that a peer cannot exhaust memory.

@@ -24,7 +24,7 @@ public sealed class CertificateSelection
     /// </summary>
     public ImmutableArray<TlsCertificate> Default { get; }
 
-    /// <summary>By the names and wildcards in the certificates.</summary>
+    /// <summary>The certificates for each DNS name or wildcard that they contain.</summary>
     public IReadOnlyDictionary<string, ImmutableArray<TlsCertificate>> ByName { get; }
 
     /// <summary>Certificates that no client receives, because earlier ones have all their names.</summary>

@@ -11,11 +11,11 @@ namespace HaActors.Net.Proxy.Tls;
 /// <summary>One way to authenticate clients, with its CAs and revocation lists loaded. Shared by all loops.</summary>
 internal sealed class ClientAuthPolicy
 {
-    // 0: clients are not asked for a certificate.
+    // The OpenSSL context that holds the trusted CAs; 0 if clients are not asked for a certificate.
     private readonly nint _trust;
 
-    // A resumed session verifies no certificate. A ticket therefore counts only under the same frontend, rule, CAs and revocation lists.
-    // The hash is the same on every node.
+    // A hash that scopes session tickets, the same on every node. A resumed session does not verify the certificate again, so a ticket is
+    // valid only with the same frontend, rule, CAs and revocation lists.
     private readonly byte[] _scope;
 
     /// <exception cref="ListenException">A file cannot be used.</exception>
@@ -63,7 +63,7 @@ internal sealed class ClientAuthPolicy
         string? reason;
         try
         {
-            // Hashed first: if the file is replaced in between, the next reload still changes the scope.
+            // Hash the file before loading it. If it is replaced in between, the next reload then still changes the scope.
             hash.AppendData(File.ReadAllBytes(file));
             reason = load();
         }

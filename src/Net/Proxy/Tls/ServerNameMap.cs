@@ -23,7 +23,7 @@ internal sealed class ServerNameMap<T>(bool wildcardsSpanLabels)
     public bool TryFind(ReadOnlySpan<byte> serverName, out T value)
     {
         serverName = serverName.TrimEnd((byte)'.');
-        // The end of an overlong name is kept, so that it is still below its domain.
+        // Truncate an overlong name at the start, so that it still matches its domain's wildcard.
         Span<char> name = stackalloc char[Math.Min(serverName.Length, MaxNameLength)];
         Encoding.Latin1.GetChars(serverName[^name.Length..], name);
         if (_exact.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out value!))

@@ -46,6 +46,6 @@ internal sealed class TlsConnector
 
     public TlsServerSettings Settings { get; }
 
-    /// <summary>For <see cref="OpenSsl.Connect"/>.</summary>
+    /// <summary>The OpenSSL context to pass to <see cref="OpenSsl.Connect"/>.</summary>
     public nint Context { get; }
 }

@@ -19,7 +19,7 @@ internal sealed unsafe class TlsTerminator
     private const int InternalError = 80;       // alerts: RFC 8446 section 6
     private const int UnrecognizedName = 112;
 
-    // One for each set of certificates. Every handshake starts with the first, which also serves unknown names.
+    // One OpenSSL context for each set of certificates. Every handshake starts with the first, which also serves unknown names.
     private readonly List<nint> _contexts = [];
     private readonly ServerNameMap<nint> _contextByName = new(wildcardsSpanLabels: false);
 
@@ -116,7 +116,8 @@ internal sealed unsafe class TlsTerminator
             OpenSsl.SetOptions(context, OpenSsl.ServerPreference);
         OpenSsl.SetMinimumVersion(context, (int)settings.Minimum);
         OpenSsl.DisableSessionCache(context);
-        // Only for a list that the operator wrote: DHE is slow, and OpenSSL's default list would offer it to every client.
+        // Enable DHE only if the operator has configured a cipher list. DHE is slow, and OpenSSL's default list would offer it to every
+        // client.
         if (settings.Algorithms.Ciphers.Length > 0)
             OpenSsl.UseAutomaticDhParameters(context);
         OpenSsl.SetProtocolCallback(context, &OnProtocols, GCHandle.ToIntPtr(_self));
@@ -144,7 +145,7 @@ internal sealed unsafe class TlsTerminator
             return UnrecognizedName;
         if (isKnown && context != _contexts[0] && !OpenSsl.TryUseContext(connection, context))
             return InternalError;
-        // The name's client authentication still applies, so that a challenge is not a way around it.
+        // Answers an ACME TLS-ALPN-01 challenge. The name's client authentication still applies, so a challenge cannot bypass it.
         if (_live.Challenges is { } challenges && OpenSsl.ClientHelloProtocols(connection).SequenceEqual(ChallengeResponses.Protocols)
             && challenges.FindTls(name) is var (certificate, key) && !OpenSsl.TryPresent(connection, certificate, key))
         {
@@ -185,7 +186,7 @@ internal sealed unsafe class TlsTerminator
             return failed;
         if (encrypts != 0)
             key.Name.CopyTo(name);
-        // TLS 1.3 clients use a ticket only once (RFC 8446 appendix C.4).
+        // Renew the ticket if its key is old, and always with TLS 1.3, whose clients use a ticket only once (RFC 8446 appendix C.4).
         return encrypts == 0 && (key != current || OpenSsl.Version(connection) == (int)TlsVersion.Tls13) ? renew : done;
     }
 

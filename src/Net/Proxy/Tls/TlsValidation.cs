@@ -3,7 +3,9 @@ using HaActors.Net.Native.Tls;
 
 namespace HaActors.Net.Proxy.Tls;
 
-/// <summary>Tries settings on this machine's OpenSSL, so that a configuration check finds what a start would refuse.</summary>
+/// <summary>
+/// Tests TLS settings against this machine's OpenSSL, so that a configuration check finds errors that would prevent startup.
+/// </summary>
 public static class TlsValidation
 {
     public static bool IsSupported(TlsAlgorithms algorithms) => Try(context => OpenSsl.UseAlgorithms(context, algorithms)) is null;

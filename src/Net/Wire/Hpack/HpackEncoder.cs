@@ -5,7 +5,10 @@ namespace HaActors.Net.Wire.Hpack;
 /// </summary>
 public static class HpackEncoder
 {
-    /// <summary>In bytes. A shorter cookie could be guessed character by character from block lengths (section 7.1.3).</summary>
+    /// <summary>
+    /// Cookies shorter than this many bytes are marked as never indexed. Otherwise an attacker could guess them character by character from
+    /// block lengths (section 7.1.3).
+    /// </summary>
     private const int MinSafeCookieLength = 20;
 
     /// <summary>

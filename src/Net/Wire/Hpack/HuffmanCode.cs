@@ -32,11 +32,10 @@ internal static class HuffmanCode
 
     private static readonly uint[] Codes = new uint[Lengths.Length];
 
-    /// <summary>
-    /// Indexed by code length: the first 32-bit value beyond the codes of that length. The next array has the offset from such a code to
-    /// its index in symbol order.
-    /// </summary>
+    /// <summary>Indexed by code length: the first 32-bit value beyond the codes of that length.</summary>
     private static readonly ulong[] Ends = new ulong[MaxCodeLength + 1];
+
+    /// <summary>Indexed by code length: the offset from a code to its index in symbol order.</summary>
     private static readonly int[] Offsets = new int[MaxCodeLength + 1];
 
     /// <summary>Indexed by the next input bits: the symbol and its code length, or 0 if the code is longer than the index.</summary>

@@ -204,8 +204,8 @@ internal struct ChunkFilter
     }
 
     /// <summary>
-    /// Writes the replacement for the input before a position. It is never longer than that input, unless the input came from an earlier
-    /// read.
+    /// Writes the canonical text that replaces the input before a position. The text is never longer than that input, unless part of the
+    /// input came from an earlier read.
     /// </summary>
     private void Emit(Span<byte> buffer, ReadOnlySpan<byte> text, int position)
     {

@@ -48,7 +48,7 @@ internal ref struct HeadWriter(Span<byte> buffer)
     /// <summary>Returns the bytes written from an offset on, for modification in place.</summary>
     public readonly Span<byte> WrittenFrom(int start) => _buffer[start..Length];
 
-    /// <summary>Reduces the bytes written from an offset on to a subrange.</summary>
+    /// <summary>Keeps only a subrange of the bytes that were written from an offset on, and discards the rest of them.</summary>
     public void Keep(int start, int at, int count)
     {
         _buffer.Slice(start + at, count).CopyTo(_buffer[start..]);

@@ -51,7 +51,7 @@ internal abstract class MessageHead(bool isResponse)
     /// <summary>Whether the sender keeps its connection open after this message, RFC 9112 section 9.3.</summary>
     public bool KeepsAlive { get; protected set; }
 
-    /// <summary>Whether the connection option <c>upgrade</c> and the field Upgrade are there.</summary>
+    /// <summary>True if the message has both an Upgrade header and the <c>upgrade</c> option in its Connection header.</summary>
     public bool RequestsUpgrade { get; private set; }
 
     /// <summary>True if the message has a Date header.</summary>
@@ -196,8 +196,8 @@ internal abstract class MessageHead(bool isResponse)
         return HeadError.None;
     }
 
-    // RFC 9110 section 7.6.1: fields listed in Connection are hop-by-hop. The peer is not allowed to remove fields that determine the
-    // meaning of the message.
+    // Drops a field that the Connection header lists as hop-by-hop (RFC 9110 section 7.6.1). The peer cannot use this to remove fields that
+    // determine the meaning of the message.
     private void DropOption(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> option)
     {
         for (var i = 0; i < _count; i++)

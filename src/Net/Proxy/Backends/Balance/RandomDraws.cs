@@ -35,7 +35,7 @@ internal sealed class RandomDraws : Balancer
         return best ?? FindLeastLoaded(failed);
     }
 
-    // Every draw hit a full or failed server; others may have room.
+    // The fallback when every randomly drawn server was full or had just failed. Other servers may still have a free slot.
     private LoopServer? FindLeastLoaded(LoopServer? failed)
     {
         LoopServer? best = null;

@@ -34,7 +34,7 @@ internal sealed class SharedQueueState
     {
         Volatile.Write(ref _since[loop], oldestWaitingSince);
         var count = Interlocked.Increment(ref _count);
-        // As with a server's session peak, two loops may overwrite each other.
+        // Two loops may overwrite each other's peak. That is acceptable, because the value is only informational.
         if (count > _peak)
             Volatile.Write(ref _peak, count);
     }

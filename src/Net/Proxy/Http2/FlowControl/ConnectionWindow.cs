@@ -9,7 +9,7 @@ internal struct ConnectionWindow
     // Consumed bytes are returned to the peer in steps of this size.
     private const int MinUpdate = 512 * 1024;
 
-    // What slow streams may leave unread beyond their enlarged windows while memory is short.
+    // While memory is low, window updates are withheld once the streams' unread bytes exceed their window growth by this much.
     private const int MaxUnread = 1024 * 1024;
 
     private int _receivable;

@@ -8,7 +8,8 @@ namespace HaActors.Net.Proxy.Http2.FlowControl;
 /// <param name="loops">The number of event loops.</param>
 internal sealed class MemoryBudget(long limit, int loops)
 {
-    // Each stream gets a part of what the others have left, so windows get smaller long before a stream gets nothing.
+    // A stream may hold one eighth of the memory that the other streams leave free. Windows therefore shrink gradually, long before the
+    // budget is exhausted.
     private const int Shares = 8;
 
     private long _reserved;

@@ -11,7 +11,8 @@ internal struct ReceiveWindow(MemoryBudget budget)
 
     private const int GrowthFactor = 4;
 
-    // Round trips that half of the window may take to be read. A sender that waits for the window needs at most one.
+    // The window grows if half of it is consumed in fewer than this many round trips. A sender that is limited by the window needs at most
+    // one.
     private const int GrowBelow = 2;
     private const int ShrinkAbove = 16;
 
@@ -44,7 +45,7 @@ internal struct ReceiveWindow(MemoryBudget budget)
             : elapsed < GrowBelow * roundTrip ? Math.Min(size * GrowthFactor, MaxSize)
             : size;
         var extra = Math.Clamp(wanted - StreamMemory.InitialWindow, 0, budget.FairShare(Extra));
-        // A window cannot be taken back. It shrinks by withholding what was consumed.
+        // HTTP/2 cannot revoke granted window, so the window shrinks by not returning consumed bytes to the peer.
         var change = (int)Math.Clamp(extra - Extra, -(size / 2), maxGrowth);
         if (change < 0)
             budget.Release(-change);

@@ -40,7 +40,7 @@ internal sealed class EncodedFieldCache
         field.CopyTo(slot[(MaxLength + 2)..]);
     }
 
-    // Lines with the same name differ at their end.
+    // Hashes the first and the last eight bytes, because lines with the same header name differ at their end.
     private Span<byte> SlotOf(ReadOnlySpan<byte> line)
     {
         var hash = (BinaryPrimitives.ReadUInt64LittleEndian(line) ^ BinaryPrimitives.ReadUInt64LittleEndian(line[^sizeof(ulong)..]))

@@ -12,7 +12,8 @@ namespace HaActors.Net.Proxy.Rules.Auth;
 /// </summary>
 internal sealed class LoginService(HttpAction.ForwardAuth settings, LoopBackend backend)
 {
-    // Headers that announce a body, and those from which login services learn the URL or the client's address.
+    // Client headers that are not sent to the login service: those that announce a body, and those from which it would learn the URL or the
+    // client's address.
     private static readonly ReservedHeaders Withheld = new(
     [
         "Content-Length", "Transfer-Encoding", "Trailer", "Expect", "Upgrade", "Host", "Forwarded", "X-Real-IP", "X-Forwarded-For",

@@ -6,9 +6,9 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Rules.Auth;
 
 /// <summary>
-/// The authentication state of a session's current request. A rule that needs a password check or a login service suspends the request.
-/// Its verdict is stored here, and the rules then run again from the start, because the parsed head and its changes belong to the loop.
-/// Created for the first request that reaches such a rule, and reused. Used only on the loop's thread.
+/// The authentication state of a session's current request. A rule that needs a password check or a login service suspends the request. The
+/// result (verdict) is stored here, and the rules then run again from the start, because the parsed head and its changes belong to the
+/// loop. Created for the first request that reaches such a rule, and reused. Used only on the loop's thread.
 /// </summary>
 internal sealed unsafe class RequestAuthentication(Session session)
 {
