@@ -6,7 +6,7 @@ namespace HaActors.Bench;
 /// <summary>The machine that everything runs on.</summary>
 internal static class Machine
 {
-    private const int IdleField = 4;        // of /proc/stat's first line, proc_stat(5), its name being field 0
+    private const int IdleField = 4;        // index in the first line of /proc/stat (proc_stat(5)); the name is field 0
     private const int WaitingField = 5;
     private const double MinIdleShare = 0.95;  // of all processors
 

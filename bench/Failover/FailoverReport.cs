@@ -13,7 +13,7 @@ internal static class FailoverReport
     public const string Fast = "haactors, 10 ms";
     public const string FastKeepalived = "keepalived, 10 ms";
 
-    /// <summary>Prefixes the name of a failure to name the recovery from it.</summary>
+    /// <summary>Prepended to the name of a failure to form the name of its recovery.</summary>
     public const string RecoveryPrefix = "back after ";
 
     private static readonly string[] Losses = ["host loss", "SIGKILL", "SIGTERM", "planned move", "drain"];

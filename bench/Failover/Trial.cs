@@ -14,7 +14,7 @@ internal sealed record Trial(
     string Loss, string Contender, int Number, TimeSpan Length, Gap Ping, Gap Connect, Gap Accept, Gap Stream, TimeSpan? RemovedAfter)
 {
     private static readonly TimeSpan LeadTime = TimeSpan.FromMilliseconds(200);
-    // a stream retransmits a lost segment after 200 ms or more
+    // How long measuring continues after the move. A TCP stream retransmits a lost segment only after 200 ms or more.
     private static readonly TimeSpan TrailTime = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan TrialTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);

@@ -89,7 +89,7 @@ internal sealed class HttpParsers
         var error = _request.Parse(bytes);
         if (error != HeadError.None)
             return (int)error;
-        // Each must lie within the head.
+        // Read every parsed field, which throws if one lies outside the head.
         _request.TryGetValue(bytes, "host"u8, out var host);
         var read = _request.Line(bytes).Length + _request.Target(bytes).Length + _request.Authority(bytes).Length
             + _request.Path(bytes).Length

@@ -5,7 +5,7 @@ namespace HaActors.Bench.Fuzz;
 /// </summary>
 internal sealed class Mutator(FuzzTarget target, int seed)
 {
-    /// <summary>Limits the inputs kept for reaching a new code path. The samples are always kept.</summary>
+    /// <summary>The maximum number of inputs that are kept because they reached a new code path. The samples are always kept.</summary>
     private const int MaxCorpusSize = 4096;
 
     private const int MaxMutations = 6;

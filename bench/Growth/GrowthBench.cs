@@ -3,8 +3,8 @@ using HaActors.Lab.Network;
 namespace HaActors.Bench.Growth;
 
 /// <summary>
-/// Finds costs that grow faster than the job. Each subject runs at a usual size and at about ten times that size, side by side. All figures
-/// are CPU time, which depends less on the machine's load than elapsed time does.
+/// Finds costs that grow faster than the workload. Each benchmark runs at a typical size and at about ten times that size, side by side.
+/// All figures are CPU time, which depends less on the machine's load than elapsed time does.
 /// </summary>
 internal static class GrowthBench
 {

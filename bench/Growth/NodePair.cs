@@ -13,7 +13,7 @@ internal sealed class NodePair : IDisposable
     private readonly SizedNode _large;
 
     /// <param name="programs">The folder that contains haactors.</param>
-    /// <param name="subject">What the size counts.</param>
+    /// <param name="subject">The unit of the size, such as "certificates".</param>
     /// <param name="size">The size of the larger node.</param>
     public NodePair(string programs, string subject, int size)
     {

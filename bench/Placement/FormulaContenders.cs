@@ -4,8 +4,8 @@ using System.Text;
 namespace HaActors.Bench.Placement;
 
 /// <summary>
-/// The announcing node is the first in the order of sha256(node#address), each node computing it for itself: MetalLB's layer 2 mode
-/// (speaker/layer2_controller.go) and PureLB's election.
+/// Each node sorts the nodes by sha256(node#address), and the first one announces the address. This is the election of MetalLB's layer 2
+/// mode (speaker/layer2_controller.go) and of PureLB.
 /// </summary>
 internal sealed class Sha256Contender : Contender
 {

@@ -15,7 +15,7 @@ internal sealed class PlannerContender : Contender
 
     public override string Name => "haactors";
 
-    /// <summary>Milliseconds of each plan.</summary>
+    /// <summary>The time that each plan took, in milliseconds.</summary>
     public List<double> Times { get; } = [];
 
     public override int[] FailOver(bool[] present, int[] owners) =>

@@ -25,7 +25,7 @@ internal sealed class PoolBench(string programs)
         Remove();
         AppDomain.CurrentDomain.ProcessExit += (_, _) =>
         {
-            // Never released: an interrupted run cleans up and does not report the resulting failures.
+            // The lock is never released, so that an interrupted run does not report the failures that the cleanup causes.
             _ending.Enter();
             Remove();
         };

@@ -67,7 +67,7 @@ internal sealed partial class PoolSite : IDisposable
 
     public IReadOnlyList<LabNode> Nodes { get; }
 
-    /// <summary>By host.</summary>
+    /// <summary>The packet processing threads of each host.</summary>
     public IReadOnlyDictionary<string, PacketThread> Packets { get; }
 
     /// <summary>True if all nodes agree on which nodes serve each address.</summary>

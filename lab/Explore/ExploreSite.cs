@@ -7,7 +7,9 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>The namespaces and nodes that faults act on. The steps of a round call it concurrently.</summary>
+/// <summary>
+/// The cluster of the fault explorer: the namespaces and nodes that faults act on. The steps of a round call it concurrently.
+/// </summary>
 internal sealed class ExploreSite : IDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
@@ -48,7 +50,8 @@ internal sealed class ExploreSite : IDisposable
         {
             node.WriteConfig(SharedConfig);
             node.UseStateFolder();
-            // Recompiling hot code takes a third of the CPU time of a process that lives for a minute. The number is hexadecimal.
+            // Raise the tiered compilation threshold (a hexadecimal number). Recompiling hot code takes a third of the CPU time of a
+            // process that lives for a minute.
             node.Environment.Add("DOTNET_TC_CallCountThreshold=1000");
         }
     }

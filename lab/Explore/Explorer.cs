@@ -15,7 +15,7 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
     /// <summary>Called when the nodes of a schedule are in service, after which the run needs little CPU time.</summary>
     public Action? OnStarted { get; init; }
 
-    /// <returns>The outcome of each round that ran. A start that does not pass counts as a round.</returns>
+    /// <returns>The outcome of each round that ran. A cluster start that does not pass counts as a round.</returns>
     public List<Outcome> Run(Schedule schedule)
     {
         LabNetwork.EnsureNoLabExists();

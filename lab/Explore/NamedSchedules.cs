@@ -12,7 +12,7 @@ internal static class NamedSchedules
 
     public static IReadOnlyDictionary<string, Schedule> All { get; } = new[]
     {
-        // Only the disks remember the commands.
+        // After the power cut, the commands survive only in the nodes' state folders.
         Named("power-cut", 3, new Round(
             Command("h1", new Drain("h3"), "yes", 0),
             Command("h2", new Pin("v1"), "h2", 0),
@@ -58,7 +58,7 @@ internal static class NamedSchedules
         Named("deaf-owner", 2, new Round(
             Command("h2", new Drain("h1"), "yes", 0),
             new Step(new OneWayPartition(["h2"], Direction.Inbound), 3, 4)),
-            // h1 replaces the frozen h2 and returns the addresses, and h2 notices neither.
+            // h1 takes over from the frozen h2 and then returns the addresses, and h2 notices neither event.
             new Round(new Step(new OneWayPartition(["h2"], Direction.Inbound), 0, 2.5), new Step(new Freeze("h2"), 0.3, 0.5))),
     }.ToDictionary();
 

@@ -3,7 +3,9 @@ using HaActors.Lab.Routed;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>Adds a provider to a schedule. Its faults have their own random numbers, so the schedule keeps all its steps.</summary>
+/// <summary>
+/// Adds a provider and its faults to a schedule. They use a separate random generator, so the existing steps do not change.
+/// </summary>
 internal static class ProviderSchedule
 {
     public static Schedule WithProvider(this Schedule schedule)

@@ -3,7 +3,7 @@ using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>From the best to the worst.</summary>
+/// <summary>The outcome of a round, ordered from best to worst.</summary>
 internal enum Outcome
 {
     Passed,
@@ -14,11 +14,11 @@ internal enum Outcome
     Failed,
 }
 
-/// <summary>The judgement of one round.</summary>
+/// <summary>The result of checking the invariants for one round.</summary>
 /// <param name="Details">One line per violation or other reason for the outcome.</param>
 internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Details)
 {
-    /// <summary>The invariants allow one second. Probes that stall for half of that can miss a violation.</summary>
+    /// <summary>The invariants tolerate faults of up to one second, so probes that stall for half a second can miss a violation.</summary>
     private static readonly TimeSpan MaxBlindTime = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The effects of a stall, such as a takeover and its reversal, last about this long.</summary>
@@ -27,7 +27,7 @@ internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Detail
     /// <summary>The time that the lab allows for a node's start and for a command.</summary>
     private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>One fault can break a hundred connections. The timeline lists them all.</summary>
+    /// <summary>Limits the report, because one fault can break a hundred connections. The timeline still lists them all.</summary>
     private const int MaxDetailsPerInvariant = 4;
 
     public static RoundResult Of(RoundRecord round, IEnumerable<Invariant> invariants)

@@ -58,7 +58,7 @@ internal sealed class RoundRunner(ExploreSite site, SiteProbes probes)
             return _nodes.All(node => Recovery.HasRecovered(node, status, healed));
         }
 
-        // A silent connection may already be lost. The round continues until the client knows.
+        // An unresponsive connection may already be lost, so the round continues until the client has verified every connection.
         WaitUntil(healed + Recovery.Timeout, () => IsStatusGood() && probes.Clients.VerifiedUntil > healed + Disturbance.Grace);
         WaitUntil(Clock.Now + SettingsTimeout, () => (settings = site.Ledger.Read(site.Nodes)).All(reading => reading.Holds));
         WaitUntil(healed + Recovery.Timeout, IsStatusGood);

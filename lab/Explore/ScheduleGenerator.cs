@@ -37,8 +37,8 @@ internal sealed class ScheduleGenerator
         _settings = SiteLayout.Settings(_nodes);
     }
 
-    /// <summary>Fewer rounds give the beginning of the same schedule.</summary>
-    /// <param name="seed">Not negative. Its remainder by 3 selects 3, 2 or 5 nodes, so consecutive seeds cover every size.</param>
+    /// <summary>Generates the schedule for a seed. With fewer rounds the result is a prefix of the same schedule.</summary>
+    /// <param name="seed">A non-negative number. The seed modulo 3 selects 3, 2 or 5 nodes, so consecutive seeds cover every size.</param>
     public static Schedule Generate(int seed, int rounds = DefaultRounds)
     {
         var generator = new ScheduleGenerator(seed);
@@ -58,7 +58,7 @@ internal sealed class ScheduleGenerator
         {
             var apply = new OperatorCommand(random.Pick(_nodes), setting, values[index % values.Count]);
             var end = round.Steps.Max(step => step.Start + step.Duration);
-            // Before the faults, so that they interrupt it; among them; or while the cluster recovers.
+            // Start the apply before the faults (so that they interrupt it), during them, or while the cluster recovers.
             var start = random.Pick([0, random.Seconds(0, end), end + random.Seconds(3, 10)]);
             return new Round([.. round.Steps.Append(new Step(apply, start)).OrderBy(step => step.Start)]);
         }
@@ -97,7 +97,7 @@ internal sealed class ScheduleGenerator
 
     private string AnyNode() => _random.Pick(_nodes);
 
-    /// <summary>At most half of the nodes.</summary>
+    /// <summary>Picks a random set of at most half of the nodes.</summary>
     private List<string> Minority() => _random.Pick(_nodes, _random.Next(1, _nodes.Count / 2));
 
     private PacketLoss AnyLoss()

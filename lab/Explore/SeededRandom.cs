@@ -19,7 +19,7 @@ internal sealed class SeededRandom(int seed)
 
     public T Pick<T>(IReadOnlyList<T> items) => items[Next(0, items.Count - 1)];
 
-    /// <summary>That many different items, in their original order.</summary>
+    /// <summary>Picks the given number of distinct items, in their original order.</summary>
     public List<T> Pick<T>(IReadOnlyList<T> items, int count)
     {
         List<T> picked = [.. items];

@@ -19,10 +19,12 @@ internal static class SiteLayout
 
     public static string AddressOf(string node) => $"10.77.0.{10 + int.Parse(node[1..])}";
 
-    /// <summary>One more than there are nodes, so that the shares differ.</summary>
+    /// <summary>Returns one VIP more than there are nodes, so that the VIPs cannot be distributed evenly.</summary>
     public static List<string> Vips(int nodes) => [.. Enumerable.Range(101, nodes + 1).Select(number => $"10.77.0.{number}")];
 
-    /// <summary>What random commands may change. Server s1 is left alone: no combination of values stops the service.</summary>
+    /// <summary>
+    /// The settings that random commands may change. Server s1 is excluded, so that no combination of values stops the service.
+    /// </summary>
     public static List<Setting> Settings(IReadOnlyList<string> nodes) =>
     [
         new Drain(nodes[0]), new Drain(nodes[^1]), new Pin("v1"), new Pin("v2"),

@@ -42,7 +42,7 @@ internal sealed class HttpsScenario
         scenario.StopAll();
     }
 
-    /// <summary>A form that waits for no expiry: a reload that adds a name causes the second order.</summary>
+    /// <summary>The short variant, which does not wait for a renewal: a reload that adds a name triggers the second ACME order.</summary>
     public static void RunShort(ScenarioReporter reporter, LabSite site)
     {
         var scenario = new HttpsScenario(reporter, site, TimeSpan.FromDays(6));

@@ -51,10 +51,10 @@ internal sealed class Pebble
 
     public string DirectoryUrl => $"https://{_address}:14000/dir";
 
-    /// <summary>Accepts <c>/set-txt</c> and <c>/clear-txt</c>.</summary>
+    /// <summary>The management API of the DNS server, which accepts <c>/set-txt</c> and <c>/clear-txt</c>.</summary>
     public string DnsUrl => $"http://{_address}:8055";
 
-    /// <summary>The certificate of the directory's server.</summary>
+    /// <summary>The TLS certificate of the ACME server itself.</summary>
     public string CaFile => PathOf("pem");
 
     /// <summary>The root of the issued certificates.</summary>
@@ -62,7 +62,7 @@ internal sealed class Pebble
 
     public string EabSecret { get; } = RandomNumberGenerator.GetHexString(64);
 
-    /// <summary>Makes this the CA of every frontend.</summary>
+    /// <summary>The configuration that makes all frontends use this CA.</summary>
     public string Config => $"ha.frontend-defaults.tls.acme {{ directory = \"{DirectoryUrl}\", ca-file = \"{CaFile}\" }}";
 
     public int Orders => Count("orders in the db");

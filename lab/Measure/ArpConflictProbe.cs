@@ -81,7 +81,7 @@ public sealed class ArpConflictProbe
             return;
         }
 
-        // A different host replied than last time. Both claims are live while their replies are at most two intervals apart.
+        // A different host replied than last time. The two are in conflict while their replies are at most two intervals apart.
         var disputed = Stopwatch.GetElapsedTime(claim.LongestConflict, now) < 2 * Interval && claim.OtherMac == mac
             && Stopwatch.GetElapsedTime(claim.OtherReplyAt, now) < 3 * Interval;
         var since = disputed ? claim.ConflictSince : now;

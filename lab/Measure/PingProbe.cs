@@ -148,7 +148,7 @@ public sealed class PingProbe
             lock (_sent)
             {
                 var last = _sent.Count - 1;
-                var index = last - (ushort)(last - sequence);   // the newest echo with these 16 bits
+                var index = last - (ushort)(last - sequence);   // the newest echo whose low 16 bits match the sequence number
                 if (index >= 0 && index < _answered.Length)
                     _answered[index] = true;
             }

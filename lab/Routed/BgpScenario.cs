@@ -6,7 +6,7 @@ using static HaActors.Lab.Routed.RoutedSite;
 namespace HaActors.Lab.Routed;
 
 /// <summary><c>./ha lab bgp</c>: each node runs BIRD with the manual's configuration, and the router follows the owner.</summary>
-/// <param name="isShort">The form for tests: one host loss, slow adverts and BFD for a busy machine, and no time limits.</param>
+/// <param name="isShort">True for the test variant: one host loss, slow adverts and BFD for a busy machine, and no time limits.</param>
 internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bool isShort)
 {
     private static readonly TimeSpan MaxOutage = TimeSpan.FromMilliseconds(300);
@@ -34,7 +34,8 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
     {
         reporter.Step("start");
         var sessions = site.Nodes.Select(node => $"protocol bgp {node.Name} from nodes {{ neighbor {node.Address} as 64513; }}");
-        // The blackhole stands for the aggregate route of a real router, which would otherwise send ICMP errors between two announcements.
+        // The blackhole route simulates the aggregate route of a real router. Without it the router would send ICMP errors while no node
+        // announces the VIP.
         RoutedSite.Run(Router, "ip route add blackhole 203.0.113.0/24");
         StartBird(Router, $$"""
             router id {{RouterAddress}};

@@ -81,7 +81,7 @@ internal sealed class HosterApi : IDisposable
 
     public bool IsBlocked { get; set; }
 
-    /// <summary>A node's claim has effect when this task ends.</summary>
+    /// <summary>Delays claims: a node's claim takes effect when the returned task completes.</summary>
     public Func<LabNode, Task> Delay { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>The number of accepted claims.</summary>
@@ -136,7 +136,7 @@ internal sealed class HosterApi : IDisposable
         }
     }
 
-    /// <summary>The default lifetime would take over Ctrl-C and SIGTERM of the lab's process.</summary>
+    /// <summary>Replaces the default host lifetime, which would intercept Ctrl-C and SIGTERM for the whole lab process.</summary>
     private sealed class EmbeddedLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

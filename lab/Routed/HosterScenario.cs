@@ -5,7 +5,7 @@ using static HaActors.Lab.Routed.RoutedSite;
 namespace HaActors.Lab.Routed;
 
 /// <summary><c>./ha lab hoster</c>: the provider's route follows the owner through moves, partitions, crashes and API faults.</summary>
-/// <param name="isShort">The form for tests: fewer steps, slow adverts for a busy machine, and no time limits.</param>
+/// <param name="isShort">True for the test variant: fewer steps, slow adverts for a busy machine, and no time limits.</param>
 internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site, HosterApi api, bool isShort)
 {
     private static readonly TimeSpan RoundTrip = TimeSpan.FromSeconds(3);

@@ -14,7 +14,7 @@ internal sealed class RoutedSite : IDisposable
     public const string RouterAddress = "10.77.0.254";
     public const string Vip = "203.0.113.7";
 
-    /// <summary>For events that must happen. Time limits are separate checks.</summary>
+    /// <summary>The timeout for events that must happen eventually. Separate checks test how fast they happen.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
     private readonly PageServer _server;
@@ -117,7 +117,7 @@ internal sealed class RoutedSite : IDisposable
     }
 
     /// <summary>Checks that no request on long or short connections fails during an action.</summary>
-    /// <param name="lifetime">Of the long connections; null keeps them open.</param>
+    /// <param name="lifetime">The lifetime of the long connections; null to keep them open.</param>
     public static void CheckNoLoss(ScenarioReporter reporter, TimeSpan? lifetime, Action action)
     {
         var load = LabSite.StartLoad([Vip], connections: 2, lifetime);

@@ -15,7 +15,7 @@ internal static class ColdStart
 
     private const int Trials = 10;
 
-    // DESIGN, cold start.
+    // The design targets for a cold start.
     private static readonly TimeSpan MaxTimeToOwn = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxTimeToCluster = TimeSpan.FromSeconds(15);
 

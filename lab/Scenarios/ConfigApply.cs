@@ -86,7 +86,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
             Coordinator.Kill();
         }
 
-        // A dry run succeeds only when no node is reserved any more.
+        // A dry run succeeds only after the interrupted rollout has released its reservation on every node.
         var file = WriteChange(LabSite.AddTls());
         RequireService(survivors);
         reporter.Require(Timeout, "the rollout has ended", () =>
@@ -132,7 +132,9 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     private void RequireWeight(IReadOnlyList<LabNode> nodes, int weight) =>
         reporter.Require(Timeout, $"all nodes run the change with weight {weight}", () => nodes.All(node => WeightOn(node) == $"{weight}"));
 
-    /// <summary>Each change sets another weight, which shows the configuration that a node really runs.</summary>
+    /// <summary>
+    /// Writes a changed configuration. Each change sets a different weight, which reveals the configuration that a node is running.
+    /// </summary>
     private string WriteChange(string lines)
     {
         var file = Path.Combine(LabNetwork.StateFolder, "change.conf");

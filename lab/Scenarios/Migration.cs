@@ -13,12 +13,12 @@ internal static class Migration
     public const int Nodes = 2;
     public const int Addresses = 1;
 
-    // The cost of a takeover by the other routers: they advertise, the previous owner yields, and only then do they add the address. ucarp
-    // removes the address with a script.
+    // The allowed outage when a legacy router takes over. It advertises, the previous owner yields, and only then does it add the address.
+    // ucarp removes the address with a script.
     private static readonly TimeSpan MaxHandoverGap = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxScriptDelay = TimeSpan.FromSeconds(1);
 
-    // For a released address: the Skew_Time of the second node at an interval of 1 s.
+    // The allowed outage after an address is released. It covers the second node's Skew_Time at an advert interval of 1 s.
     private static readonly TimeSpan MaxReleaseGap = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);

@@ -16,7 +16,7 @@ internal static class Partitions
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
-    // A stale neighbour entry that is not corrected lasts most of a minute.
+    // Far shorter than the lifetime of a stale neighbour entry that is not corrected, which is most of a minute.
     private static readonly TimeSpan ClientRecoveryTimeout = TimeSpan.FromSeconds(10);
 
     public static void Run(ScenarioReporter reporter, LabSite site)

@@ -23,7 +23,8 @@ internal static class Upgrade
         var (newPrograms, handoverState) = (site.Nodes[0].Programs, site.HandoverState());
         var commands = new UpgradeCommands(reporter, site, newPrograms);
         var version = Shell.Run(Path.Combine(site.EarlierPrograms, "haactors"), "version");
-        // The embedded engine cannot exchange messages with Akka.NET, so the state of its cluster ends with that cluster.
+        // An earlier version with the embedded engine cannot exchange messages with Akka.NET, so it forms a separate cluster whose state is
+        // lost in the upgrade.
         var isOneCluster = !version.Contains("engine: embedded", StringComparison.Ordinal);
         reporter.Log(version.ReplaceLineEndings("; "));
         StartEarlierVersion(reporter, site);
@@ -94,7 +95,7 @@ internal static class Upgrade
 
     private static void Replace(ScenarioReporter reporter, LabSite site, UpgradeCommands commands, LabNode node, string newPrograms)
     {
-        // A node that is alone in its cluster has no peer to take its addresses: the new program hands them over for it.
+        // The last node of the old cluster has no peer to take its addresses, so the new version's hand-over command moves them.
         var isLast = LabSite.Members(node).Count == 1;
         reporter.Step(
             $"{node.Name} is {(isLast ? "the last one of its cluster: it is stopped by hand-over" : "drained, stopped")}, "

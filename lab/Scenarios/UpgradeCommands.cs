@@ -32,7 +32,9 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
         CheckAllHold();
     }
 
-    /// <summary>Includes commands that change another field of a server that already has one set.</summary>
+    /// <summary>
+    /// Runs commands while versions are mixed. Some of them change a second field of a server that an earlier command changed.
+    /// </summary>
     public void SetWhileMixed()
     {
         reporter.Step("Commands on both versions");

@@ -128,7 +128,7 @@ public sealed class LabSite : IDisposable
     /// <summary>Returns the virtual addresses that are currently on a node's interface.</summary>
     public IReadOnlyList<string> VipsOn(LabNode node) => Addresses.Where(InterfaceAddresses(node).Contains).ToList();
 
-    /// <summary>All addresses of a machine's interfaces, without those that only its loopback interface has.</summary>
+    /// <summary>Returns the addresses on a node's interfaces, excluding the loopback interface.</summary>
     public static IReadOnlySet<string> InterfaceAddresses(LabNode node)
     {
         // Callers poll 20 times per second. Running ip each time would take a CPU from the nodes.

@@ -2,7 +2,9 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Explore.Commands;
 
-/// <summary>The configuration of <c>config apply</c>. Each one adds a server, whose name is the value.</summary>
+/// <summary>
+/// The configuration set by <c>config apply</c>. Each applied file adds a server, and that server's name is the setting's value.
+/// </summary>
 internal sealed record AppliedConfig() : Setting("applied configuration", "none")
 {
     private const string Prefix = "applied";
@@ -26,7 +28,10 @@ internal sealed record AppliedConfig() : Setting("applied configuration", "none"
         ? servers.Select(row => row["server"]).FirstOrDefault(name => name.StartsWith(Prefix, StringComparison.Ordinal), Default)
         : null;
 
-    /// <summary>Lines for the nodes' own file. What a reload replaces is local, so that reloads keep their effect.</summary>
+    /// <summary>
+    /// Lines for each node's own file. They mark the keys that a reload replaces as node-local, so that reloads still take effect after an
+    /// apply.
+    /// </summary>
     public static string OwnLines(int revision) => $$"""
         ha.admin.apply { enabled = on, watch = 1s }
         ha.node.local-keys = [ha.frontends.r{{revision}}, ha.backends.app.servers.r{{revision}}]

@@ -9,9 +9,9 @@ internal sealed class CommandLedger
     private readonly Lock _lock = new();
 
     /// <summary>
-    /// An acknowledged command must hold. Any other command may or may not have taken effect, for example after a timeout.
+    /// Records a command. An acknowledged command must have taken effect; any other may or may not have, for example after a timeout.
     /// </summary>
-    /// <param name="command">Describes the command in evidence.</param>
+    /// <param name="command">The command's description in violation reports.</param>
     public void Record(Setting setting, string value, bool acknowledged, string command)
     {
         lock (_lock)
@@ -23,7 +23,7 @@ internal sealed class CommandLedger
         }
     }
 
-    /// <summary>Reads every setting that a command has addressed from every node.</summary>
+    /// <summary>Reads from every node each setting for which a command was recorded.</summary>
     public List<SettingReading> Read(IReadOnlyList<LabNode> nodes) => Read([.. nodes.Select(node => node.Name)], (setting, name) =>
         setting.Read(nodes.First(node => node.Name == name)));
 
@@ -40,7 +40,8 @@ internal sealed class CommandLedger
     }
 
     /// <summary>
-    /// From now on expects the values that all nodes agree on. This settles open commands, and a loss is reported only once.
+    /// Makes the values that all nodes agree on the expected ones. This resolves unacknowledged commands, and a lost command is reported
+    /// only once.
     /// </summary>
     public void Settle(IEnumerable<SettingReading> readings)
     {
@@ -55,7 +56,7 @@ internal sealed class CommandLedger
     }
 }
 
-/// <param name="Source">The last acknowledged command, or what else the expectation rests on.</param>
+/// <param name="Source">The reason for the expectation, usually the last acknowledged command.</param>
 internal sealed record Expectation(IReadOnlyList<string> Allowed, string Source);
 
 /// <param name="ByNode">The value on each node; null if the node does not report it.</param>

@@ -25,7 +25,9 @@ internal abstract record Setting(string Name, string Default)
     protected static string? Cell(LabNode node, string table, string column, params (string Column, string Value)[] key) =>
         node.Show(table).FirstOrDefault(row => key.All(part => row[part.Column] == part.Value))?[column];
 
-    /// <summary>Tells a frontend that rejects a client from a node that serves no client at all.</summary>
+    /// <summary>
+    /// Whether the node serves a client on a port. Distinguishes a rejected client from a node that serves no client at all.
+    /// </summary>
     /// <returns>Null if the node does not serve the ordinary client on the ordinary port either.</returns>
     protected static bool? Serves(LabNode node, string client, int port) =>
         ConnectProbe.Fetch(client, node.Address, port, FetchTimeout) is not null ? true
@@ -71,7 +73,7 @@ internal sealed record ServerWeight(string Backend, string Server) : Setting($"w
     public override string? Read(LabNode node) => Cell(node, "lb", "weight", ("backend", Backend), ("server", Server));
 }
 
-/// <summary>Observed by its effect: the node accepts clients on the frontend's port, or it does not.</summary>
+/// <summary>The admin state of a frontend, observed by whether the node accepts clients on its port.</summary>
 internal sealed record FrontendState(string Frontend, int Port) : Setting($"state of frontend {Frontend}", "ready")
 {
     public override IReadOnlyList<string> Values(IReadOnlyList<string> nodes) => ["ready", "drain"];

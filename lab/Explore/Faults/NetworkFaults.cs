@@ -29,14 +29,14 @@ internal abstract record SwitchFault : Fault
         : $"iifname {Ports(nodes)} oifname != {Ports(nodes)}";
 }
 
-/// <summary>Seen from the nodes that are cut off.</summary>
+/// <summary>The direction of frames, as seen from the nodes that are cut off.</summary>
 internal enum Direction
 {
     Inbound,
     Outbound,
 }
 
-/// <summary>The nodes reach each other and nothing else. The client and the servers stay with the other nodes.</summary>
+/// <summary>Isolates the given nodes, which then reach only each other. The client and the servers stay with the other nodes.</summary>
 internal sealed record Partition(IReadOnlyList<string> Nodes) : SwitchFault
 {
     public override string Description => $"partition {string.Join('+', Nodes)} off";
@@ -56,7 +56,9 @@ internal sealed record OneWayPartition(IReadOnlyList<string> Nodes, Direction Dr
     protected override IEnumerable<string> Matches => [Crossing(Nodes, Dropped)];
 }
 
-/// <summary>Adverts, heartbeats and client traffic still pass, so no node counts as disturbed.</summary>
+/// <summary>
+/// Blocks the cluster port between two sets of nodes. Adverts, heartbeats and client traffic still pass, so no node counts as disturbed.
+/// </summary>
 internal sealed record BlockedClusterPort(IReadOnlyList<string> Some, IReadOnlyList<string> Others) : SwitchFault
 {
     public override string Description => Some.SequenceEqual(Others)

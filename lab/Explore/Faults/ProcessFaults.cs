@@ -12,7 +12,7 @@ internal abstract record ProcessFault(IReadOnlyList<string> Nodes) : Fault
     public override void Heal(ExploreSite site) => Concurrently.ForEach(Nodes, site.Start);
 }
 
-/// <summary>SIGKILL, and a new start.</summary>
+/// <summary>Sends SIGKILL. Healing starts the node again.</summary>
 internal sealed record Kill(string Node) : ProcessFault([Node])
 {
     public override string Description => $"kill {Node}";
@@ -20,7 +20,7 @@ internal sealed record Kill(string Node) : ProcessFault([Node])
     public override void Inject(ExploreSite site) => site.Stop(Node, gracefully: false);
 }
 
-/// <summary>SIGTERM, and a new start.</summary>
+/// <summary>Sends SIGTERM. Healing starts the node again.</summary>
 internal sealed record Restart(string Node) : ProcessFault([Node])
 {
     public override string Description => $"stop {Node}";
@@ -28,7 +28,7 @@ internal sealed record Restart(string Node) : ProcessFault([Node])
     public override void Inject(ExploreSite site) => site.Stop(Node, gracefully: true);
 }
 
-/// <summary>SIGKILL for every node at the same time, and a new start.</summary>
+/// <summary>Sends SIGKILL to every node at the same time. Healing starts them again.</summary>
 internal sealed record PowerCut(IReadOnlyList<string> Nodes) : ProcessFault(Nodes)
 {
     /// <summary>Nodes that start together wait briefly for their first plan before they take any address.</summary>

@@ -8,13 +8,15 @@ namespace HaActors.Lab.Explore.Invariants;
 /// </summary>
 internal sealed class ConnectionsSurvive() : Invariant("connections on undisturbed nodes survive")
 {
-    /// <summary>Owners are sampled, so a node counts as the owner if it was seen as such this close to the injection.</summary>
+    /// <summary>Owners are only sampled, so a node counts as the owner if a sample within this time of the fault shows it.</summary>
     private static readonly TimeSpan SamplingError = OwnerProbe.Interval * 2;
 
     /// <summary>The client notices a reset with its next request.</summary>
     private static readonly TimeSpan DetectionTime = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>An owner that returns within 3 s wins its address back. The rest is for sampling and for noticing the reset.</summary>
+    /// <summary>
+    /// An owner that returns within 3 s gets its address back. The extra second allows for sampling and for noticing the reset.
+    /// </summary>
     private static readonly TimeSpan MaxShortAbsence = TimeSpan.FromSeconds(4);
 
     public override IEnumerable<Violation> Check(RoundRecord round) =>

@@ -1,9 +1,11 @@
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>A promise of the product, checked against the record of each round. A new one also needs a line in <see cref="All"/>.</summary>
+/// <summary>
+/// A guarantee of the product, checked against the record of each round. A new invariant must also be added to <see cref="All"/>.
+/// </summary>
 internal abstract class Invariant(string name)
 {
-    /// <summary>Three adverts. A node that stalls for this long rightly loses its addresses, and the connections with them.</summary>
+    /// <summary>Three advert intervals. A node that stalls for this long is expected to lose its addresses and their connections.</summary>
     protected static readonly TimeSpan TakeoverTime = TimeSpan.FromMilliseconds(150);
 
     public static IReadOnlyList<Invariant> All { get; } =
@@ -18,7 +20,7 @@ internal abstract class Invariant(string name)
 
     protected static string Span(DateTime from, DateTime to) => $"from {Clock.Format(from)} for {(to - from).TotalSeconds:0.0} s";
 
-    /// <summary>The longest sequences of consecutive items that match.</summary>
+    /// <summary>Returns each maximal run of consecutive matching items.</summary>
     protected static IEnumerable<List<T>> Runs<T>(IEnumerable<T> items, Func<T, bool> matches)
     {
         List<T> run = [];
@@ -41,5 +43,5 @@ internal abstract class Invariant(string name)
 }
 
 /// <summary>One way in which a round broke an invariant.</summary>
-/// <param name="Margin">Stalls of the machine that add up to this much could have caused it.</param>
+/// <param name="Margin">The total time of machine stalls that would be enough to cause the violation.</param>
 internal sealed record Violation(string Invariant, DateTime From, DateTime To, TimeSpan Margin, string Evidence);

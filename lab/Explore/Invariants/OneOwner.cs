@@ -2,7 +2,9 @@ using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>While no node is disturbed, and so within a second of healing, exactly one node replies to ARP for each address.</summary>
+/// <summary>
+/// Exactly one node replies to ARP for each address whenever no node is disturbed, that is, from one second after healing.
+/// </summary>
 internal sealed class OneOwner() : Invariant("one owner")
 {
     /// <summary>In a planned move the new owner takes the address before the previous owner releases it.</summary>

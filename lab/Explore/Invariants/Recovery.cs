@@ -9,11 +9,11 @@ internal sealed class Recovery() : Invariant("status is good after healing")
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// Longer than the cluster's failure detector needs, so that the consequences of a short fault belong to its own round.
+    /// Longer than the cluster's failure detector needs, so that the effects of a short fault do not spill into the next round.
     /// </summary>
     private static readonly TimeSpan StableFor = TimeSpan.FromSeconds(3);
 
-    /// <summary>Stalls explain a cluster that has not converged only if they took most of the time that it had.</summary>
+    /// <summary>Machine stalls excuse a failure to recover only if they cover at least half of the time after healing.</summary>
     public static TimeSpan Margin(RoundRecord round) => (round.End - round.Healed) / 2;
 
     public static bool HasRecovered(string node, IEnumerable<StatusSample> samples, DateTime healed) =>

@@ -15,7 +15,8 @@ internal sealed class ClientProbe(IReadOnlyList<string> addresses)
     private static readonly TimeSpan LongRequestInterval = TimeSpan.FromMilliseconds(400);
 
     /// <summary>
-    /// One long connection per address and lifetime. The short-lived ones follow a new owner; the others stay with the previous one.
+    /// Each address gets one long connection for each of these lifetimes. After a move the short-lived ones reconnect to the new owner,
+    /// while the others stay on the previous one.
     /// </summary>
     private static readonly TimeSpan[] Lifetimes = [TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(11), TimeSpan.FromSeconds(47)];
 

@@ -19,7 +19,7 @@ internal sealed record LostConnection(DateTime Opened, DateTime Lost, string Add
 /// <param name="IsGood">The node responded, and every row has the level good or wanted.</param>
 internal sealed record StatusSample(DateTime Requested, DateTime Received, string Node, bool IsGood, string Text);
 
-/// <summary>A time in which the machine did not run a thread that had work.</summary>
+/// <summary>A period in which a runnable thread got no CPU time.</summary>
 /// <param name="OfProbes">True if it was the explorer's own thread, false if it was a thread of a node.</param>
 internal sealed record MachineStall(DateTime From, DateTime To, bool OfProbes);
 

@@ -7,7 +7,7 @@ internal sealed class StallProbe(Func<IEnumerable<int>> nodeProcesses)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(25);
 
-    /// <summary>One advert interval. A shorter delay changes no decision of a node.</summary>
+    /// <summary>One advert interval. A shorter delay cannot affect a node's decisions.</summary>
     private static readonly TimeSpan MinLateness = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan SchedulerInterval = TimeSpan.FromMilliseconds(500);

@@ -5,7 +5,7 @@ using HaActors.Net.Model.Tls;
 namespace HaActors.Net.Certificates;
 
 /// <summary>One ACME challenge. Its response is the key authorization (RFC 8555 section 8.1).</summary>
-/// <param name="Token">For HTTP-01, empty stands for any token that is requested for the name.</param>
+/// <param name="Token">For HTTP-01, an empty token matches any token that is requested for the name.</param>
 /// <param name="Thumbprint">Identifies the account's key (RFC 7638).</param>
 public sealed record Challenge(string Type, string Name, string Token, string Thumbprint)
 {
@@ -29,14 +29,17 @@ public sealed class ChallengeResponses(IReadOnlyCollection<Challenge> challenges
             .Select(each => (each.Name, CertificateFactory.ForChallenge(each.Name, each.KeyAuthorization()))),
     ];
 
-    /// <summary>The whole ALPN list of a validating CA, with its length prefix.</summary>
+    /// <summary>The complete ALPN list that a CA sends during TLS-ALPN-01 validation, with its length prefix.</summary>
     internal static ReadOnlySpan<byte> Protocols => "\u000aacme-tls/1"u8;
 
     private static ReadOnlySpan<byte> PathPrefix => "/.well-known/acme-challenge/"u8;
 
     public static bool IsToken(ReadOnlySpan<byte> text) => text.Length is > 0 and <= MaxTokenLength && !text.ContainsAnyExcept(Base64Url);
 
-    /// <summary>Returns false for other requests, so that a server behind the proxy can run its own ACME client.</summary>
+    /// <summary>
+    /// Finds the HTTP-01 challenge for a request. Returns false for all other requests, so that a server behind the proxy can run its own
+    /// ACME client.
+    /// </summary>
     internal bool TryFindHttp(ReadOnlySpan<byte> host, ReadOnlySpan<byte> path, out ReadOnlySpan<byte> token, out byte[] thumbprint)
     {
         token = path.StartsWith(PathPrefix) ? path[PathPrefix.Length..] : default;

@@ -24,28 +24,30 @@ public sealed class LiveCertificates
         set => _challenges = value;
     }
 
-    /// <summary>By <see cref="AcmeSettings.Id"/>.</summary>
+    /// <summary>The status of each ACME certificate, keyed by <see cref="AcmeSettings.Id"/>.</summary>
     public ImmutableDictionary<string, RenewalStatus> Status
     {
         get => _status;
         set => _status = value;
     }
 
-    /// <param name="renewed">By the chain file and fingerprint of the configured certificate.</param>
+    /// <param name="renewed">The renewed certificates, keyed by the chain file and fingerprint of the configured one.</param>
     public void SetRenewedFiles(ImmutableDictionary<(string, string), TlsCertificate> renewed)
     {
         _renewedFiles = renewed;
         Changed?.Invoke();
     }
 
-    /// <param name="issued">By <see cref="AcmeSettings.Id"/>, including those of earlier configurations.</param>
+    /// <param name="issued">
+    /// The issued certificates, including those of earlier configurations, keyed by <see cref="AcmeSettings.Id"/>.
+    /// </param>
     public void SetIssued(ImmutableDictionary<string, TlsCertificate> issued)
     {
         _issued = issued;
         Changed?.Invoke();
     }
 
-    /// <summary>Returns the certificate to present in place of a configured one, which may be that one itself.</summary>
+    /// <summary>Returns the current replacement for a configured certificate, or the configured certificate if there is none.</summary>
     public TlsCertificate Resolve(TlsCertificate configured)
     {
         if (configured.Acme is not { } acme)

@@ -49,7 +49,8 @@ internal static class AddressText
         return true;
     }
 
-    // RFC 4291 section 2.2; inet_ntop(3), and so HAProxy, writes IPv4-mapped addresses in form 3.
+    // Accepts the text forms of RFC 4291 section 2.2, including a dotted IPv4 suffix. inet_ntop(3), and therefore HAProxy, writes
+    // IPv4-mapped addresses that way.
     private static bool TryReadIPv6(ReadOnlySpan<byte> text, Span<byte> address)
     {
         var gap = text.IndexOf("::"u8);
@@ -141,7 +142,7 @@ internal static class AddressText
             var after = group;
             while (after < 8 && Group(address, after) == 0)
                 after++;
-            // A single zero is written out (RFC 5952 section 4.2.2).
+            // A single zero group is not shortened to "::" (RFC 5952 section 4.2.2).
             if (after - group > Math.Max(end - start, 1) || (start < 0 && after - group > 1))
                 (start, end) = (group, after);
             group = Math.Max(group, after - 1);

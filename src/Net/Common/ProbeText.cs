@@ -35,7 +35,7 @@ internal static class ProbeText
     /// <inheritdoc cref="Printable(ReadOnlySpan{byte})"/>
     public static string Printable(string line) => Printable(Encoding.Latin1.GetBytes(line));
 
-    /// <summary>The beginning of a line, with whatever is not printable ASCII as '?'.</summary>
+    /// <summary>Returns the start of a line, with every byte that is not printable ASCII replaced by '?'.</summary>
     public static string Printable(ReadOnlySpan<byte> line)
     {
         var text = new StringBuilder(MaxQuotedLength);

@@ -19,8 +19,9 @@ internal abstract class WheelTimer
 }
 
 /// <summary>
-/// A single-level hashed timing wheel (Varghese and Lauck, 1987): coarse, with O(1) set and cancel. A deadline beyond the horizon is set at
-/// the horizon. Every byte postpones a timeout, so rechecking every four seconds costs less than keeping exact order. Used by one thread.
+/// A single-level hashed timing wheel (Varghese and Lauck, 1987): coarse, with O(1) set and cancel. A deadline beyond the wheel's horizon
+/// is clamped to the horizon. Traffic postpones a session's timeout all the time, so rechecking the deadline every four seconds costs less
+/// than keeping timers in exact order. Used by one thread.
 /// </summary>
 /// <param name="slots">The number of 8 ms ticks up to the horizon, a multiple of 64.</param>
 internal sealed class TimerWheel(long nowMilliseconds, int slots = 512)

@@ -103,7 +103,10 @@ internal sealed record DockerContainer(
 {
     public string Name => Names[0].TrimStart('/');
 
-    /// <summary>The list has the result of a container's own health check only as a suffix of its status.</summary>
+    /// <summary>
+    /// True if the container is running and is neither unhealthy nor starting. Docker lists the result of a container's health check only
+    /// as a suffix of the status text.
+    /// </summary>
     public bool IsReady => State == "running" && Status?.Split('(') is not [.., "unhealthy)" or "health: starting)" or "starting)"];
 }
 

@@ -18,7 +18,7 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
 
     private const int MaxNameLength = 63;
 
-    // Keeps the text form within the 300 characters of an operator intent value.
+    // Keeps the text form within 300 characters, the limit for a value that an operator command stores (an operator intent).
     private const int MaxHostLength = 190;
 
     public int? Weight { get; init; }
@@ -37,7 +37,7 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
         ? ParseAddress(address) with { Name = name }
         : throw Invalid("name", name, "must have 1-63 letters, digits, '-' or '_', and start with a letter or digit");
 
-    /// <exception cref="FormatException">The message names the word and the rule.</exception>
+    /// <exception cref="FormatException">The line is invalid. The message names the invalid token and what is allowed.</exception>
     public static ServerEntry Parse(string line) => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries) switch
     {
         [var address, .. var options] when address.Contains(':') => ParseAddress(address).With(options),

@@ -25,7 +25,7 @@ public enum HealthState
     /// </summary>
     Draining,
 
-    /// <summary>Healthy but not usable: a database that has another role than the check requires.</summary>
+    /// <summary>Healthy but not usable: a database whose replication role is not the one that the check requires.</summary>
     Standby,
 }
 
@@ -37,7 +37,7 @@ public static class HealthStates
     /// </summary>
     public static bool IsUsable(this HealthState state) => state is HealthState.Up or HealthState.GoingDown or HealthState.Draining;
 
-    /// <summary>The state without the progress of rise and fall. A change of it is logged and recorded as an event.</summary>
+    /// <summary>Maps GoingDown to Up and GoingUp to Down. A change of the resulting state is logged and recorded as an event.</summary>
     public static HealthState Settled(this HealthState state) => state switch
     {
         HealthState.GoingDown => HealthState.Up,
@@ -92,7 +92,10 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
             ? up with { State = HealthState.Draining }
             : ApplyResult(success, check);
 
-    /// <summary>The state after a check that found another role. Fall does not apply, because writes must stop at once.</summary>
+    /// <summary>
+    /// The state after a check that found a database in the wrong replication role. The fall threshold does not apply, because writes must
+    /// stop immediately.
+    /// </summary>
     public HealthCounter AfterOtherRole(CheckSettings check) =>
         check.Status == CheckStatus.Enabled ? new(HealthState.Standby, 0) : After(false, check);
 
@@ -124,7 +127,7 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
             this,
         (_, TrafficErrorAction.MarkDown) => new(HealthState.Down, 0),
         (_, TrafficErrorAction.FailCheck) => After(false, check),
-        // One failure from down. With a fall of 1 that is already down.
+        // Leave the server one failure away from Down. If fall is 1, it goes Down immediately.
         _ => check.Fall == 1 ? new(HealthState.Down, 0) : new(HealthState.GoingDown, check.Fall - 1),
     };
 

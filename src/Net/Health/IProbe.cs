@@ -75,7 +75,7 @@ public enum ProbeCode
     /// <summary>This host lacks a descriptor, port or memory for the connection. The server's state is unknown.</summary>
     SOCKERR,
 
-    /// <summary>The database works but has another role than the check requires. HAProxy has no such code.</summary>
+    /// <summary>The database works, but its replication role is not the one that the check requires. HAProxy has no such code.</summary>
     L7ROLE,
 }
 

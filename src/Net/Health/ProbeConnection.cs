@@ -39,7 +39,7 @@ internal sealed class ProbeConnection : IDisposable
         progress.Layer = ProbeLayer.Service;
     }
 
-    /// <summary>Such as "Tls13"; empty without TLS.</summary>
+    /// <summary>The negotiated TLS version, such as "Tls13"; empty without TLS.</summary>
     public string TlsVersion => _stream is SslStream tls ? tls.SslProtocol.ToString() : "";
 
     /// <summary>Closes with RST, so that nothing stays in TIME_WAIT. The server sees an abort.</summary>

@@ -11,6 +11,6 @@ internal sealed class ProbeFailure(ProbeCode code, string detail) : Exception(de
     /// <summary>The reply violates the protocol.</summary>
     public static ProbeFailure Malformed(string detail) => new(ProbeCode.L7RSP, detail);
 
-    /// <summary>The reply is negative.</summary>
+    /// <summary>The reply is well-formed but reports an error.</summary>
     public static ProbeFailure Refused(string detail) => new(ProbeCode.L7STS, detail);
 }

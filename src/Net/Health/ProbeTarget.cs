@@ -11,7 +11,7 @@ namespace HaActors.Net.Health;
 /// <param name="SendProxy">The PROXY header to send first.</param>
 internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy, IHostNames Names)
 {
-    /// <summary>The name passed to <see cref="Names"/>.</summary>
+    /// <summary>The name to resolve through <see cref="Names"/>.</summary>
     public string Lookup { get; init; } = Host;
 
     /// <summary>The Unix socket to connect to, unless a check or an agent has its own port; null for none.</summary>

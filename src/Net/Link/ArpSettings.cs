@@ -17,7 +17,8 @@ public sealed class ArpSettings
     private readonly Lock _gate = new();
 
     /// <summary>
-    /// Returns the values from before this process changed them. Store them for a later run before acquiring the settings.
+    /// Returns the values from before this process changed them. Persist them before acquiring the settings, so that a later run can
+    /// restore them.
     /// </summary>
     /// <exception cref="IOException">The interface does not exist, or the settings cannot be read.</exception>
     internal ImmutableArray<(string Name, int Value)> ReadOriginal(string interfaceName)

@@ -12,7 +12,8 @@ internal sealed class HeartbeatSocket : IHeartbeatSocket
 {
     private const uint ArpOperation = EthernetHeader.Size + 6;
 
-    // RFC 8200 section 3; RFC 4861 section 7.1.2: ICMPv6 with hop limit 255, which no routed packet has.
+    // The offset of the IPv6 next header and hop limit fields (RFC 8200 section 3). Neighbour discovery is ICMPv6 with hop limit 255, which
+    // no routed packet has (RFC 4861 section 7.1.2).
     private const uint NextHeaderAndHopLimit = EthernetHeader.Size + 6;
     private const ushort NeighbourDiscovery = (NeighbourAdvert.Icmp6 << 8) | 255;
 
@@ -21,7 +22,7 @@ internal sealed class HeartbeatSocket : IHeartbeatSocket
     private readonly FrameReader _arpReplies;
     private readonly FrameReader? _neighbourAdverts;
 
-    /// <param name="isV6Only">Also receives neighbour advertisements, which costs a filter run for every IPv6 packet.</param>
+    /// <param name="isV6Only">True to also receive neighbour advertisements, which costs a filter run for every IPv6 packet.</param>
     /// <exception cref="LinuxException">The interface no longer exists, or CAP_NET_RAW is missing.</exception>
     public HeartbeatSocket(int interfaceIndex, bool isV6Only)
     {

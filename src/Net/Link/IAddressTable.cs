@@ -8,7 +8,7 @@ namespace HaActors.Net.Link;
 public readonly record struct InterfaceAddress(int InterfaceIndex, WireAddress Address, byte PrefixLength)
 {
     /// <summary>
-    /// Whether the interface is the virtual router's dedicated link. The rest of the prefix is still routed through the node's own
+    /// True if the interface is the VIP's dedicated virtual MAC link. Other addresses in the prefix are still routed through the node's own
     /// interface.
     /// </summary>
     public bool IsOnOwnLink { get; init; }

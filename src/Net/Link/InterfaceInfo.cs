@@ -21,7 +21,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
     private const byte Permanent = 0x80;        // IFA_F_PERMANENT, linux/if_addr.h: no lifetime
     private const byte Tentative = 0x40;        // IFA_F_TENTATIVE
     private const byte TentativeOrFailed = 0x48;       // IFA_F_TENTATIVE and IFA_F_DADFAILED
-    private const byte NotOwn = 0x69;           // those two, IFA_F_TEMPORARY and IFA_F_DEPRECATED (which our VIPs have)
+    private const byte NotOwn = 0x69;           // TentativeOrFailed plus IFA_F_TEMPORARY and IFA_F_DEPRECATED (set on our VIPs)
 
     /// <summary>
     /// The subset of <see cref="Addresses"/> that are the node's own. Our VIPs have a different scope (<see cref="NetlinkAddressTable"/>).

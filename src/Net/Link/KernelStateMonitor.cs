@@ -5,7 +5,8 @@ namespace HaActors.Net.Link;
 /// <summary>A piece of kernel state that this process has set and depends on.</summary>
 /// <param name="Description">A unique description for the operator.</param>
 /// <param name="IsIntact">
-/// Whether the state is unchanged. If it cannot be read, its whole object is gone and other code handles that.
+/// Returns true if the state is unchanged. A read error counts as intact: the object that held the state is gone, and other code handles
+/// that.
 /// </param>
 /// <param name="Restore">Sets the state again. Returns null or an error message.</param>
 internal sealed record KernelState(string Description, Func<bool> IsIntact, Func<string?> Restore);

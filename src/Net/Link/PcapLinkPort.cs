@@ -143,7 +143,9 @@ public sealed class PcapLinkPort : ILinkPort
         }
     }
 
-    /// <summary>The filter sees frames without their VLAN tags, which libpcap then puts back.</summary>
+    /// <summary>
+    /// Passes a frame to the handler without its VLAN tag. The kernel filter sees untagged frames, but libpcap reinserts the tag.
+    /// </summary>
     private unsafe void Deliver(nint header, nint data, FrameHandler received)
     {
         var frame = new ReadOnlySpan<byte>((void*)data, *(int*)(header + LengthInHeader));

@@ -141,7 +141,7 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
             yield return ($"net/ipv6/conf/{name}/{setting}", value);
     }
 
-    /// <summary>The link settings to monitor for drift. A deleted link is recreated elsewhere (<see cref="KernelState"/>).</summary>
+    /// <summary>The link settings to monitor for drift. Other code recreates a deleted link (see <see cref="KernelState"/>).</summary>
     private static KernelState StateOf(string name)
     {
         // The kernel rounds intervals to jiffies, so compare with what it stored: 10 ms reads back as 12 with HZ = 250.

@@ -5,9 +5,9 @@ using HaActors.Net.Common;
 namespace HaActors.Net.Names;
 
 /// <summary>
-/// One name and the last address that it had, which serves on while no name server answers. Lookups run one at a time, on a thread of their
-/// own: the system's resolver blocks for ten seconds and more when a name server is silent, and the thread pool carries the checks and the
-/// cluster.
+/// Resolves one host name and keeps its last address, which stays in use while no name server responds. Lookups run one at a time on a
+/// dedicated thread. The system resolver blocks for ten seconds or more when a name server does not respond, and the health checks and the
+/// cluster depend on the thread pool.
 /// </summary>
 internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, TimeProvider time)
 {
@@ -31,7 +31,7 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     public HostAddress Current => _current;
 
     /// <summary>
-    /// The addresses of the last successful lookup, in numeric order. It is the same array for as long as they are the same.
+    /// The addresses of the last successful lookup, in numeric order. Returns the same array instance until the addresses change.
     /// </summary>
     public ImmutableArray<IPAddress> Addresses()
     {

@@ -6,8 +6,10 @@ namespace HaActors.Net.Names;
 /// </summary>
 public interface IHostNames
 {
-    /// <summary>What is known of a host now; never waits and looks nothing up.</summary>
-    /// <param name="host">A name, or an address, which is its own. <c>NAME/2/5</c>: the second server of a template of five.</param>
+    /// <summary>Returns the cached state of a host. Never blocks or starts a lookup.</summary>
+    /// <param name="host">
+    /// A host name, or an IP address, which resolves to itself. <c>NAME/2/5</c> means the second of five servers of a server template.
+    /// </param>
     HostAddress Find(string host);
 
     /// <summary>Returns the state of a host, and starts a lookup if one is due. Waits for the lookup only if no address is known.</summary>

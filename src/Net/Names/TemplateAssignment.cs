@@ -3,29 +3,32 @@ using System.Net;
 
 namespace HaActors.Net.Names;
 
-/// <summary>Which address belongs to which server of a template. Nodes exchange and store it; its properties are JSON keys.</summary>
+/// <summary>
+/// Maps the servers of a server template to the addresses of its host name. Nodes exchange and store it; its properties are JSON keys.
+/// </summary>
 /// <param name="Host">The template's host name, in lower case.</param>
 /// <param name="Addresses">
-/// By server. An address that has left the name keeps its entry until another needs it. Empty if never used.
+/// The address of each server; empty if it has never had one. An address that DNS no longer returns keeps its entry until a new address
+/// needs it.
 /// </param>
 /// <param name="CreatedUnixMs">When a node first assigned the name's addresses.</param>
 /// <param name="Version">Counts the changes since then.</param>
 public sealed record TemplateAssignment(string Host, ImmutableArray<string> Addresses, long CreatedUnixMs, long Version, long ChangedUnixMs)
 {
-    /// <summary>Servers of one template.</summary>
+    /// <summary>The maximum number of servers in one template.</summary>
     public const int MaxSize = 1000;
 
     private const int MaxHostLength = 255;
 
-    /// <summary>False if a peer or a file has supplied something that this node would not have made.</summary>
+    /// <summary>False if an assignment from a peer or a file is malformed or exceeds the limits.</summary>
     public bool IsValid() =>
         Host is { Length: > 0 and <= MaxHostLength }
         && Addresses is { IsDefault: false, Length: > 0 and <= MaxSize }
         && Addresses.All(address => address == "" || IPAddress.TryParse(address, out _));
 
     /// <summary>
-    /// The order that all nodes agree on. The older history wins, so a node that has just started follows the others. Within one history
-    /// the higher version wins, and then the change that was made first.
+    /// True if this assignment wins over the other; all nodes reach the same result. The one created first wins, so a node that has just
+    /// started follows the others. With equal creation times the higher version wins, and then the earlier change.
     /// </summary>
     public bool Supersedes(TemplateAssignment other) =>
         CreatedUnixMs != other.CreatedUnixMs ? CreatedUnixMs < other.CreatedUnixMs
@@ -34,11 +37,14 @@ public sealed record TemplateAssignment(string Host, ImmutableArray<string> Addr
         : string.CompareOrdinal(string.Join(' ', Addresses), string.Join(' ', other.Addresses)) < 0;
 
     /// <summary>
-    /// Assigns the addresses that this node has found. An address gets its own server, or else the one it had on this node. The rest go,
-    /// in order, to servers that were never used and then to those whose address has left.
+    /// Assigns the addresses that this node has resolved to servers. An address keeps its server in this assignment, or else the server
+    /// that it had on this node. The remaining addresses go, in order, to servers that were never used and then to servers whose address
+    /// DNS no longer returns.
     /// </summary>
-    /// <param name="previous">This node's last result, which differs from the shared one if its name server does.</param>
-    /// <returns>By server; null if no address is left for it.</returns>
+    /// <param name="previous">
+    /// This node's last result. It differs from the shared assignment if this node's name server returns other addresses.
+    /// </param>
+    /// <returns>The address of each server; null for a server that gets none.</returns>
     internal IPAddress?[] Assign(ImmutableArray<IPAddress> found, IPAddress?[] previous)
     {
         var assigned = new IPAddress?[Addresses.Length];

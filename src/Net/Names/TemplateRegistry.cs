@@ -4,8 +4,8 @@ using System.Net;
 namespace HaActors.Net.Names;
 
 /// <summary>
-/// Keeps each server of a template at its address while other addresses join and leave the name, so that its cookie, maintenance state
-/// and weight continue to mean the same machine. One per process; thread-safe.
+/// Keeps the address of each server of a server template stable while other addresses are added to or removed from the DNS name. The
+/// server's cookie, maintenance state and weight thus keep referring to the same machine. One per process; thread-safe.
 /// </summary>
 public sealed class TemplateRegistry(TimeProvider time)
 {
@@ -50,8 +50,8 @@ public sealed class TemplateRegistry(TimeProvider time)
     }
 
     /// <summary>The address of one server; null if none is left for it.</summary>
-    /// <param name="place">From 1 to <paramref name="size"/>.</param>
-    /// <param name="found">Returns the name's addresses in order, and the same array for as long as they are the same.</param>
+    /// <param name="place">The server's number, from 1 to <paramref name="size"/>.</param>
+    /// <param name="found">Returns the name's sorted addresses, as the same array instance until they change.</param>
     internal IPAddress? AddressOf(string host, int place, int size, Func<ImmutableArray<IPAddress>> found)
     {
         TemplateAssignment? changed = null;
@@ -59,7 +59,8 @@ public sealed class TemplateRegistry(TimeProvider time)
         lock (_lock)
         {
             var template = TemplateOf(host.ToLowerInvariant(), size);
-            // Only a change of the name is published, never a merge: nodes with different name servers would overrule each other forever.
+            // Publish only after the DNS result changes, never after a merge. Otherwise nodes with different name servers would overwrite
+            // each other's assignments forever.
             if (found() is var addresses && addresses != template.Found)
                 changed = Reassign(template, addresses);
             address = template.Local[place - 1];

@@ -56,11 +56,11 @@ internal sealed unsafe partial class Epoll : IDisposable
     /// </summary>
     public bool UsesPwait2 { get; init; } = HasPwait2;
 
-    /// <summary>Starts to report events of a descriptor. Closing the descriptor ends it.</summary>
+    /// <summary>Registers a descriptor. Closing the descriptor unregisters it.</summary>
     /// <exception cref="LinuxException">Already added, or the system is out of memory or watches.</exception>
     public void Add(int fd, EpollEvents events, ulong token) => Control(ControlAdd, fd, events, token);
 
-    /// <summary>Replaces the events and the token; a state that already holds is reported again.</summary>
+    /// <summary>Replaces the event mask and the token. If the descriptor is already ready, that is reported again.</summary>
     public void Modify(int fd, EpollEvents events, ulong token) => Control(ControlModify, fd, events, token);
 
     /// <summary>Like <see cref="Add"/>, but returns false if the system has no capacity left.</summary>

@@ -14,7 +14,7 @@ namespace HaActors.Net.Native;
 /// </remarks>
 internal sealed unsafe partial class LateClose(int fd) : IDisposable
 {
-    // Above what a node has open before its first client, and within the usual limit of 1024.
+    // Higher than any descriptor that a node opens before its first client, and below the usual limit of 1024.
     private const int MinCopyDescriptor = 900;
 
     private int _copy = FileDescriptor.Duplicate(fd, MinCopyDescriptor);

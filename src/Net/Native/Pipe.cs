@@ -34,8 +34,8 @@ internal sealed unsafe partial class Pipe : IDisposable
         return new Pipe(ends[0], ends[1]);
     }
 
-    /// <summary>Moves what a socket has received into the pipe, which must be empty; results as recv(2).</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]     // as in OpenSsl.cs
+    /// <summary>Moves a socket's received data into the pipe, which must be empty. The return value is that of recv(2).</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]     // see the remarks in OpenSsl.cs
     public int Fill(int socket, int maxBytes)
     {
         var moved = (int)splice(socket, null, _writeFd, null, (nuint)maxBytes, MovePages | DoNotBlock);
@@ -44,8 +44,8 @@ internal sealed unsafe partial class Pipe : IDisposable
         return moved;
     }
 
-    /// <summary>Moves what the pipe holds into a socket; results as send(2).</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]     // as in OpenSsl.cs
+    /// <summary>Moves the pipe's data into a socket. The return value is that of send(2).</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]     // see the remarks in OpenSsl.cs
     public int Drain(int socket)
     {
         var moved = (int)splice(_readFd, null, socket, null, (nuint)Length, MovePages | DoNotBlock);

@@ -26,7 +26,7 @@ internal sealed unsafe partial class PollSet
             _ = ppoll(entries, (nuint)_entries.Length, nanoseconds < 0 ? null : &time, null);
     }
 
-    /// <summary>Whether the n-th was readable, or in error, after the last wait.</summary>
+    /// <summary>Whether the descriptor at this index was readable or had an error after the last wait.</summary>
     public bool IsReady(int index) => _entries[index].Result != 0;
 
     [LibraryImport(FileDescriptor.Libc)]

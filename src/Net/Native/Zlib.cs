@@ -10,7 +10,7 @@ namespace HaActors.Net.Native;
 internal sealed unsafe partial class Zlib : IDisposable
 {
     private const string Library = "libz.so.1";
-    private const string Version = "1";         // ZLIB_VERSION: the first digit must be the library's
+    private const string Version = "1";         // ZLIB_VERSION; the first digit must match the installed library
     private const int Deflated = 8;             // Z_DEFLATED
     private const int RawWindow = -15;          // 32 kB; negative: no header or trailer
     private const int MemoryLevel = 8;

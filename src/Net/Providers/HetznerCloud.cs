@@ -6,7 +6,10 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Net.Providers;
 
-/// <summary>Floating IPs of Hetzner Cloud (docs.hetzner.cloud). The caller has spent the budget for a call's first request.</summary>
+/// <summary>
+/// Manages floating IPs of Hetzner Cloud (docs.hetzner.cloud). The caller charges the first HTTP request of each call to the budget; this
+/// class charges any further requests.
+/// </summary>
 internal sealed class HetznerCloud(ProviderSettings settings, HetznerApi api, CallBudget budget, TimeProvider time) : IAddressProvider
 {
     private const int MaxPages = 20;
@@ -30,7 +33,7 @@ internal sealed class HetznerCloud(ProviderSettings settings, HetznerApi api, Ca
 
         using var content = new StringContent($$"""{"server":{{settings.Server}}}""", Encoding.UTF8, "application/json");
         var action = (await api.SendAsync($"/floating_ips/{id}/actions/assign", content, cancel).ConfigureAwait(false))["action"]!;
-        // The response only starts an action, which can still fail.
+        // The request only starts an asynchronous action, which can still fail.
         while ((string?)action["status"] == "running")
         {
             await Task.Delay(settings.Timings.RetryInterval / 2, time, cancel).ConfigureAwait(false);

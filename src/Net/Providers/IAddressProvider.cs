@@ -2,7 +2,9 @@ using System.Net;
 
 namespace HaActors.Net.Providers;
 
-/// <summary>The API of a hoster. Calls for different addresses may overlap. Failures are <see cref="ProviderException"/>s.</summary>
+/// <summary>
+/// The API of a hosting provider. Calls for different addresses may overlap. Failures are <see cref="ProviderException"/>s.
+/// </summary>
 internal interface IAddressProvider
 {
     Task<RouteTarget> QueryAsync(IPAddress address, CancellationToken cancel);

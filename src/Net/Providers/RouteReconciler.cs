@@ -9,7 +9,7 @@ internal sealed record ProviderAccount(ProviderSettings Settings, IAddressProvid
 /// <summary>Makes the calls that the <see cref="RouteState"/> of one address requests, one at a time. Thread-safe.</summary>
 internal sealed class RouteReconciler : IDisposable
 {
-    // Adverts that follow each other more closely belong to one conflict, which must not cause a query for each of them.
+    // Competing adverts less than this far apart count as one conflict, so that they do not each trigger a query.
     private static readonly TimeSpan ConflictGap = TimeSpan.FromSeconds(1.5);
 
     private readonly Lock _lock = new();
@@ -128,7 +128,7 @@ internal sealed class RouteReconciler : IDisposable
             {
                 if (call.IsUrgent)
                     _state.OnThrottled();
-                // The random part keeps one address from always getting the next free call.
+                // The random delay prevents one address from always getting the next call that the budget allows.
                 WakeAfter(_account.Settings.Timings.RetryInterval * Random.Shared.NextDouble());
                 return null;
             }
@@ -139,7 +139,10 @@ internal sealed class RouteReconciler : IDisposable
         }
     }
 
-    /// <summary>A claim is not cancelled when the VIP is lost: the provider would finish it anyway, and peers must learn when.</summary>
+    /// <summary>
+    /// Makes one call and returns the action that applies its result. A claim is not cancelled when the VIP is lost, because the provider
+    /// would complete it anyway and peers must learn when it has ended.
+    /// </summary>
     private async Task<Action> CallAsync(ProviderCall call, ProviderAccount account)
     {
         var (startedAt, limit) = (Now, account.Settings.Timings.Timeout);
@@ -158,7 +161,8 @@ internal sealed class RouteReconciler : IDisposable
         }
         catch (Exception e)
         {
-            // No response, however malformed, may end the reconciliation. Other messages than ours could quote the request.
+            // Catch everything, so that a malformed response cannot stop reconciliation. Show only our own exception messages, because
+            // others could quote the request.
             var reason = e switch
             {
                 ProviderException => e.Message,

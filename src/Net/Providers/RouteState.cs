@@ -9,7 +9,7 @@ internal readonly record struct ProviderCall(TimeSpan At, bool IsClaim, bool IsU
 /// <summary>Decides when to query and when to claim one address. It has no clock or I/O: times are offsets from any fixed start.</summary>
 internal sealed class RouteState(ProviderSettings provider)
 {
-    // A backup queries too, so that an expired token shows before a failover needs it.
+    // A backup also queries, at a longer interval, so that an expired API token is noticed before a failover needs it.
     private const int BackupIntervalFactor = 10;
 
     // The back-off stays short, because it delays the recovery from an API outage. The call budget limits a long outage.
@@ -19,8 +19,8 @@ internal sealed class RouteState(ProviderSettings provider)
     private bool _isOwner;
     private bool _isVerified;           // a query has succeeded since the takeover
     private bool _isQueryWanted = true; // something has happened since the last query began
-    private bool _isSuspect;            // a rival may have claimed since the last successful query began
-    private bool _isElsewhere;          // according to the last call
+    private bool _isSuspect;            // another node may have claimed the address since the last successful query began
+    private bool _isElsewhere;          // the last call found the address not routed to this node
     private ClaimProgress _claim;
     private int _failures;
     private int _recentClaims;
@@ -32,7 +32,10 @@ internal sealed class RouteState(ProviderSettings provider)
     private TimeSpan _watchUntil;
     private TimeSpan _claimExpiresAt;
 
-    /// <summary>Tracks this node's last claim until it can no longer bring clients to a node that is not the owner.</summary>
+    /// <summary>
+    /// The progress of this node's last claim. It is tracked until the claim can no longer route clients to this node after it has lost the
+    /// VIP.
+    /// </summary>
     private enum ClaimProgress
     {
         Closed,
@@ -49,7 +52,10 @@ internal sealed class RouteState(ProviderSettings provider)
 
     public long Claims { get; private set; }
 
-    /// <summary>An API outage alone does not change a route, so a confirmed route counts until there is a reason to doubt it.</summary>
+    /// <summary>
+    /// True if this node is the owner and a query has confirmed its route. An API outage does not change a route, so failed calls make this
+    /// false only if another node may have claimed the address.
+    /// </summary>
     public bool IsRouted => _isOwner && _isVerified && IsHere && !(_isSuspect && Error.Length > 0);
 
     /// <inheritdoc cref="RouteStatus.HasLateClaim"/>
@@ -75,7 +81,8 @@ internal sealed class RouteState(ProviderSettings provider)
 
     private ProviderTimings Timings => Provider.Timings;
 
-    // Waiting for as long as calls have failed doubles the delay, and clears the warning soon after a short outage.
+    // After errors, wait as long as calls have been failing. This doubles the delay each time, yet clears the warning soon after a short
+    // outage.
     private TimeSpan RoutineDelay => Error.Length > 0
         ? TimeSpan.FromTicks(Math.Min((_lastCallAt - _failingSince + Timings.RetryInterval).Ticks, Timings.Interval.Ticks))
         : Timings.Interval * (_isOwner ? 1 : BackupIntervalFactor);
@@ -91,7 +98,7 @@ internal sealed class RouteState(ProviderSettings provider)
         Suspect(now);
     }
 
-    /// <summary>Another node may have claimed the address, or its claim may still be under way.</summary>
+    /// <summary>Requests a query, because another node may have claimed the address or may still be claiming it.</summary>
     public void Suspect(TimeSpan now)
     {
         if (!_isOwner)
@@ -101,10 +108,10 @@ internal sealed class RouteState(ProviderSettings provider)
         Watch(now);
     }
 
-    /// <summary>Queries at the short interval for as long as a claim that begins now can take.</summary>
+    /// <summary>Switches to the short query interval for the maximum duration of a claim that starts now.</summary>
     public void Watch(TimeSpan now) => _watchUntil = now + Timings.Timeout;
 
-    /// <summary>Applies changed settings. Results from another API, account or program confirm nothing.</summary>
+    /// <summary>Applies changed settings. Earlier query results are discarded if the API, account or program has changed.</summary>
     public void SetProvider(ProviderSettings next, TimeSpan now)
     {
         if (next != Provider with { Name = next.Name, Timings = next.Timings })
@@ -133,7 +140,7 @@ internal sealed class RouteState(ProviderSettings provider)
         _isVerified = startedAt >= _ownerSince;
         _isSuspect &= _isQueryWanted;
         _isElsewhere = _isOwner && !IsHere && !target.IsBlocked;
-        // While the route is elsewhere, the reason why the claim failed stays visible.
+        // Keep the error of a failed claim visible until the address is routed to this node.
         if (!_isElsewhere)
             (Error, _failures) = ("", 0);
         if (IsHere && now > _watchUntil)
@@ -170,7 +177,7 @@ internal sealed class RouteState(ProviderSettings provider)
         (_nextClaimAt, _recentClaims) = (default, Math.Max(0, _recentClaims - 1));
     }
 
-    /// <summary>An urgent call has to wait for the call budget.</summary>
+    /// <summary>Records that an urgent call is delayed by the call budget.</summary>
     public void OnThrottled() => Error = "the rate limit is reached (calls-per-hour, or the provider's own)";
 
     private void OnClaimEnded(TimeSpan now)

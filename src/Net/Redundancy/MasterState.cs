@@ -72,15 +72,16 @@ internal static class MasterState
     }
 
     /// <summary>
-    /// Handles a peer's request for adverts. Many peers may ask at once, so a run of fast adverts is only extended. Without throttling the
-    /// next advert is due soon anyway.
+    /// Handles a peer's request for adverts. Many peers may send one at the same time, so if fast adverts are already being sent, only
+    /// their count is reset. Without throttling the request is ignored, because the next advert is due soon anyway.
     /// </summary>
     public static RedundancyState OnAdvertRequested(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) =>
         !p.IsThrottled ? s : s.FastAdvertsLeft > 0 ? s with { FastAdvertsLeft = FastAdvertCount } : Advertise(p, s, ref effects);
 
     /// <summary>
-    /// An address conflict does not change the ranking. The advert makes a lower Master yield and a higher one reply. A host that sends no
-    /// adverts is not a Master, so the addresses are announced again.
+    /// Responds to an address conflict with an advert and gratuitous ARP; the conflict itself does not change the ranking. The advert makes
+    /// a lower-priority Master yield and a higher-priority one reply. The gratuitous ARP counters a host that sends no adverts and so is
+    /// not a Master.
     /// </summary>
     public static RedundancyState OnAddressConflict(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {

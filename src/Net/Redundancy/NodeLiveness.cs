@@ -3,11 +3,12 @@ using System.Net;
 
 namespace HaActors.Net.Redundancy;
 
-/// <summary>What this node hears of the life of another one, on one interface.</summary>
-/// <param name="Addresses">The other's own ones there, IPv4 first.</param>
+/// <summary>The liveness of another node, as observed on one local interface.</summary>
+/// <param name="Addresses">That node's own addresses on the segment, IPv4 first.</param>
 /// <param name="Phase">
-/// <see cref="PeerPhase.Alive"/>, <see cref="PeerPhase.Stalled"/>, <see cref="PeerPhase.Gone"/>, as its connections have closed since it
-/// was heard last, or <see cref="PeerPhase.Dead"/>. <see cref="PeerPhase.Unproven"/> if its silence would not be detected.
+/// <see cref="PeerPhase.Alive"/>, <see cref="PeerPhase.Stalled"/> or <see cref="PeerPhase.Dead"/>; <see cref="PeerPhase.Gone"/> if the node
+/// is stalled and its connections have closed since its last heartbeat; or <see cref="PeerPhase.Unproven"/> if its failure could not be
+/// detected.
 /// </param>
 public sealed record NodeLiveness(ImmutableArray<IPAddress> Addresses, PeerPhase Phase)
 {

@@ -14,16 +14,21 @@ public static class OwnerPriority
     /// <summary>An owner that the plan does not rank first, such as the successor of a failed node.</summary>
     public const byte Holding = 253;
 
-    /// <summary>An owner without a plan, or one in a minority that has clients. It may have been replaced.</summary>
+    /// <summary>An owner that has no plan, or that has clients but is in a minority partition. It may have been replaced.</summary>
     public const byte Provisional = 252;
 
-    /// <summary>An owner that is left over from a majority and has no clients, or one that is cut off and still has clients.</summary>
+    /// <summary>
+    /// An owner without clients whose partition has lost its majority without becoming a minority, or an owner that is cut off but still
+    /// has clients.
+    /// </summary>
     public const byte Uncertain = 251;
 
     /// <summary>An owner that has probably been replaced: it has stalled, or it is in a minority and has no clients.</summary>
     public const byte Isolated = 250;
 
-    /// <summary>A backup that the plan ranks first, without the owner's agreement. It wins an address that no node of ours holds.</summary>
+    /// <summary>
+    /// A backup that the plan ranks first, before the owner has agreed to a handover. It wins only an address that no cluster node holds.
+    /// </summary>
     public const byte Claiming = 249;
 
     /// <summary>Upper bound for all other backups.</summary>

@@ -2,13 +2,13 @@ namespace HaActors.Net.Redundancy;
 
 /// <summary>
 /// Detects the failure of a peer, as a pure function of state and event: no clock, I/O or allocation. Missing heartbeats make a peer
-/// suspect, and only unanswered ARP probes make it dead. The content of a frame never does.
+/// suspect, and only unanswered ARP probes make it dead. No received frame can mark a peer as dead.
 /// <code>
-/// Unproven  reply -> Beating            timeout -> probe again
-/// Beating   timeout -> Asked
-/// Asked     reply -> Stalled            timeout -> probe again, or Dead    heartbeat -> Beating
-/// Stalled   timeout -> Asked, or Gone   heartbeat -> Beating
-/// Dead      reply -> Stalled            heartbeat -> Beating
+/// Unproven  reply -> Alive                timeout -> probe again
+/// Alive     timeout -> Probing
+/// Probing   reply -> Stalled              timeout -> probe again, or Dead    heartbeat -> Alive
+/// Stalled   timeout -> Probing, or Gone   heartbeat -> Alive
+/// Dead      reply -> Stalled              heartbeat -> Alive
 /// </code>
 /// </summary>
 internal static class PeerFailureDetector
@@ -33,8 +33,8 @@ internal static class PeerFailureDetector
 
     private const int MaxMissedHeartbeats = 20;
 
-    // Acceptable probability that packet loss alone explains the missing heartbeats and probe replies. Suspicion arises many times a
-    // second, so this means once in hours.
+    // The accepted probability that packet loss alone explains the missing heartbeats and probe replies. There are many chances for such an
+    // error every second, so this amounts to one false positive in several hours.
     private const double MaxFalsePositiveProbability = 1e-6;
 
     // Weight of one heartbeat in the loss average, which therefore covers the last few seconds.

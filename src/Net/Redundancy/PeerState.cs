@@ -68,9 +68,9 @@ public enum PeerEffect
 /// <param name="LastHeartbeatAt">Time of the last heartbeat.</param>
 /// <param name="Due">The next timeout; <see cref="long.MaxValue"/> for none.</param>
 /// <param name="Sequence">Sequence number of the last heartbeat.</param>
-/// <param name="ProbesSent">Number of probes sent, in the Asked phase only.</param>
+/// <param name="ProbesSent">Number of probes sent, in the Probing phase only.</param>
 /// <param name="IsStalled">No heartbeat has arrived since the process was found stalled.</param>
-/// <param name="Pause">Silence allowed because the host has paused nearly this long before; 0 if no pause was seen.</param>
+/// <param name="Pause">The tolerated silence, derived from the host's longest earlier pause; 0 if no pause was seen.</param>
 /// <param name="PausedAt">Time of the last pause.</param>
 /// <param name="Loss">Fraction of recent heartbeats that were lost.</param>
 /// <param name="ClosedAt">When connections to the process last closed; 0 for never.</param>

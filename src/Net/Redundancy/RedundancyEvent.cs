@@ -99,7 +99,7 @@ public readonly struct RedundancyEvent
 {
     public RedundancyEventKind Kind { get; private init; }
 
-    /// <summary>TimerFired.</summary>
+    /// <summary>TimerFired: the timer that expired.</summary>
     public RedundancyTimer Timer { get; private init; }
 
     /// <summary>TimerFired: how late the timer was processed, in microseconds.</summary>
@@ -111,7 +111,7 @@ public readonly struct RedundancyEvent
     /// <summary>PriorityChanged: true if the cluster's plan caused the change, false if a dependency of the VIP did.</summary>
     public bool IsPlanned { get; private init; }
 
-    /// <summary>AdvertReceived: sender.</summary>
+    /// <summary>AdvertReceived: the advert's source address.</summary>
     public WireAddress Source { get; private init; }
 
     /// <summary>AdvertReceived: Max Advertise Interval. MasterStalled: how long the Master has been silent. In microseconds.</summary>

@@ -29,12 +29,12 @@ public static class RedundancyMachine
     /// <summary>First retry delay after a failed effect, in microseconds. Doubles each time up to <see cref="MaxRetryDelay"/>.</summary>
     public const long MinRetryDelay = 1_000_000;
 
-    /// <summary>Microseconds.</summary>
+    /// <summary>The longest retry delay after a failed effect, in microseconds.</summary>
     public const long MaxRetryDelay = 30_000_000;
 
     /// <summary>
-    /// How long a closed Master waits for a successor, in microseconds. Two intervals apply if that is shorter, because a cluster node
-    /// takes over within Skew_Time, which is less than one interval.
+    /// How long the Master of a closed VIP waits for a successor, in microseconds. It waits only two advert intervals if that is shorter,
+    /// because a cluster node takes over within Skew_Time, which is less than one interval.
     /// </summary>
     public const long MaxHandoverTime = 1_000_000;
 
@@ -42,8 +42,8 @@ public static class RedundancyMachine
     public const long MasterProbeTimeout = 4_000;
 
     /// <summary>
-    /// The base interval for Skew_Time after a host dies, in microseconds. It puts two successors of one plan 3 ms apart, enough for an
-    /// advert and for threads to wake.
+    /// The interval from which Skew_Time is computed after a host dies, in microseconds. It makes consecutive backups in a plan take over 3
+    /// ms apart, which is enough to deliver an advert and wake the receiving threads.
     /// </summary>
     public const long SuccessionInterval = 20_000;
 

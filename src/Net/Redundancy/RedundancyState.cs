@@ -29,7 +29,10 @@ public readonly record struct RedundancyParameters(
     /// <summary>The maximum time until the next advert, as carried in adverts. Backups base their timers on it.</summary>
     public long AdvertisedInterval => IsThrottled ? ThrottledInterval : Interval;
 
-    /// <summary>The interval for timing out a Master whose heartbeats are missing, and for ordering its successors.</summary>
+    /// <summary>
+    /// Replaces the throttled interval with the normal one. The result is used to time out a Master whose heartbeats are missing, and to
+    /// order its successors.
+    /// </summary>
     /// <param name="advertised">The interval in the Master's adverts.</param>
     public long Unthrottled(long advertised) => advertised == ThrottledInterval ? Interval : advertised;
 
@@ -46,7 +49,7 @@ public enum TransitionCause
     /// <summary>The VIP was closed.</summary>
     Shutdown,
 
-    /// <summary>RFC 6527 vrrpv3MasterReason priority: the Master released it (priority 0 advert).</summary>
+    /// <summary>The RFC 6527 vrrpv3MasterReason "priority": the Master released the VIP with a priority 0 advert.</summary>
     Priority,
 
     /// <summary>RFC 6527 preempted: taken over from a lower-priority Master.</summary>

@@ -12,7 +12,7 @@ public sealed class WireMonitor(TimeProvider time)
 
     public WireView Current => _current;
 
-    /// <summary>Replaces the view, and fills in since when each peer and owner has been as it is.</summary>
+    /// <summary>Replaces the view, and sets the time at which each peer and owner entered its current state.</summary>
     public void Publish(WireView view)
     {
         var (before, now) = (_current, time.GetTimestamp());

@@ -5,8 +5,8 @@ namespace HaActors.Net.Status;
 /// <summary>What this node observes on the segments of its VIPs, independently of the cluster port. Addresses are in text form.</summary>
 /// <param name="OwnAddresses">This node's address on each interface where it sends heartbeats.</param>
 /// <param name="Peers">The senders of heartbeats with this cluster's name, one entry per interface.</param>
-/// <param name="Owners">By VIP: the owner whose advertisements this node follows as a Backup.</param>
-/// <param name="Rivals">By VIP: the IP or MAC address of a host that claims it while this node is its Master.</param>
+/// <param name="Owners">For each VIP, the owner whose adverts this node follows as a Backup.</param>
+/// <param name="Rivals">For each VIP, the IP or MAC address of a conflicting host that claims it while this node is its Master.</param>
 public sealed record WireView(
     ImmutableArray<string> OwnAddresses,
     ImmutableArray<WirePeer> Peers,
@@ -16,23 +16,23 @@ public sealed record WireView(
     /// <summary>The view of a node that takes part in no election.</summary>
     public static readonly WireView Empty = new([], [], [], []);
 
-    /// <summary>By owned VIP with a provider: a value that changes with every advertisement of another node, even a single one.</summary>
+    /// <summary>For each owned VIP that has a provider, a value that changes whenever another node advertises the VIP, even once.</summary>
     public ImmutableDictionary<string, long> RivalAdverts { get; init; } = [];
 }
 
 /// <summary>How a peer's heartbeats arrive.</summary>
 public enum HeartbeatReception
 {
-    /// <summary>Completely, or nearly so.</summary>
+    /// <summary>All or nearly all heartbeats arrive.</summary>
     Good,
 
-    /// <summary>With repeated gaps.</summary>
+    /// <summary>Heartbeats arrive with repeated gaps.</summary>
     Lossy,
 
-    /// <summary>Not at all: the peer is dead, stalled or cut off.</summary>
+    /// <summary>No heartbeats arrive: the peer is dead, stalled or cut off.</summary>
     Silent,
 
-    /// <summary>They arrive, and report that the peer does not receive those of this node.</summary>
+    /// <summary>Heartbeats arrive, but they report that the peer does not receive this node's heartbeats.</summary>
     OneWay,
 }
 
@@ -41,7 +41,8 @@ public enum HeartbeatReception
 public sealed record WirePeer(ImmutableArray<string> Addresses, HeartbeatReception Reception)
 {
     /// <summary>
-    /// <see cref="TimeProvider.GetTimestamp"/> when it fell silent or, if it is not silent, when it was first received after that.
+    /// The <see cref="TimeProvider.GetTimestamp"/> at which the peer fell silent or, if it is not silent, at which its heartbeats started
+    /// or resumed.
     /// </summary>
     public long Since { get; init; }
 

@@ -6,8 +6,8 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Steering;
 
 /// <summary>
-/// Counts this host's TCP connections per local address. Many VIPs are queried at the same time, and one later scan of the kernel's table
-/// serves them all. Used by one thread.
+/// Counts this host's TCP connections per local address. Many VIPs request counts at the same time, and one scan of the kernel's table
+/// serves all requests made before it. Used by one thread.
 /// </summary>
 /// <param name="countAll">Counts connections by local address, which scans the kernel's whole table.</param>
 internal sealed class ConnectionCounts(Func<Dictionary<WireAddress, int>> countAll)

@@ -18,7 +18,7 @@ internal sealed record FlowHash(bool IsV4)
     /// <summary>Key type of a set of hashes: a 32-bit integer.</summary>
     public const string SetType = "typeof numgen inc mod 2";
 
-    /// <summary>Ends a <c>jhash</c> expression whose result fits such a set.</summary>
+    /// <summary>The modulus and seed that complete a <c>jhash</c> expression, so that its result fits a set of 32-bit hashes.</summary>
     public const string Range = "mod 4294967295 seed 0x1";
 
     private const uint Seed = 1;

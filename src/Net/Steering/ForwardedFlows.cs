@@ -13,11 +13,11 @@ internal static class ForwardedFlows
 {
     private const string TrackedCount = "net/netfilter/nf_conntrack_count";
 
-    /// <summary>Adds their number to the count of each local address.</summary>
+    /// <summary>Adds the number of forwarded connections to the count of each local address.</summary>
     public static void CountInto(Dictionary<WireAddress, int> counts) =>
         Visit((in TrackedConnection connection) => counts[connection.Destination] = counts.GetValueOrDefault(connection.Destination) + 1);
 
-    /// <summary>Adds the connections to one local address.</summary>
+    /// <summary>Appends the forwarded connections whose destination is the given local address.</summary>
     public static void AddTo(List<TcpFlow> flows, IPAddress local)
     {
         var to = WireAddress.From(local);

@@ -355,7 +355,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     private void UpdateCrashGuard()
     {
-        // A node that redirects packets must never treat them as its own, even while it is crashing, so its rules are removed last.
+        // The guard keeps the nftables descriptor open, so that the rules are removed last. A node that redirects packets must never treat
+        // them as its own, even while it is crashing.
         _guard ??= CrashGuard.TryStart(out _, _nft.Descriptor);
         _guard?.Watch([
             .. _kept.Values.SelectMany(vip => MovableAddresses(vip)).Where(address => !_loopback.IsForeign(address.Address))

@@ -20,7 +20,7 @@ internal static class RedirectScript
     // Connections beyond this number go to the previous owner, which accepts them as long as it is still serving.
     public const int MaxFlows = 262_144;
 
-    // Between raw (-300) and filter (0) of other tables' chains.
+    // The chain priority: after the raw (-300) chains and before the filter (0) chains of other tables.
     public const int Priority = -200;
 
     // Fragmented datagrams of this node's own connections. The fragments of one datagram arrive together.
@@ -82,7 +82,8 @@ internal static class RedirectScript
         }
     }
 
-    // An update of a full set ends its rule, so the auxiliary sets are updated by rules without a verdict.
+    // nftables stops evaluating a rule if it updates a set that is full, so the auxiliary sets are updated in separate rules that have no
+    // verdict.
     private static IEnumerable<string> Rules(Family family, string forward)
     {
         var hash = new FlowHash(family.IsV4);
@@ -95,8 +96,8 @@ internal static class RedirectScript
             yield return $"ip frag-off & 0x1fff != 0 {datagram} @{Fragments} accept";
         }
 
-        // A SYN-ACK starts a connection that this node opens from the VIP. A known connection stays known for as long as it is used,
-        // because a later move may send the rest elsewhere for another lifetime.
+        // The SYN test also matches a SYN-ACK, which starts a connection that this node opens from the VIP. Each packet of a known
+        // connection refreshes its entry, because a later move may redirect unknown connections for another timeout period.
         foreach (var isOwn in (string[])["tcp flags & (fin | syn | rst) == syn", $"{flow} @{family.Set}"])
         {
             yield return $"{isOwn} update @{family.Hashes} {{ {hash.OfPacket} }}";

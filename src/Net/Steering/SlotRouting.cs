@@ -26,7 +26,8 @@ public sealed record SlotRouting(
     public const int NoNode = -1;
 
     /// <summary>
-    /// No previous holder yet. New local connections are remembered, because all others are about to be sent to another node.
+    /// Marks a slot that is about to get a previous holder. New local connections are already recorded, because the packets of all other
+    /// connections will then be sent to that node.
     /// </summary>
     public const int Learning = -2;
 
@@ -43,14 +44,14 @@ public sealed record SlotRouting(
     public bool EndsGeneration { get; init; }
 
     /// <summary>
-    /// By slot: the node that takes over when the holder stops responding, encoded like <see cref="Holders"/>. The holder itself means that
-    /// the decision is deferred.
+    /// For each slot, the node that takes over when the holder stops responding, encoded like <see cref="Holders"/>. If it is the holder
+    /// itself, the slot does not fail over until the next routing update.
     /// </summary>
     public ImmutableArray<int> Successors { get; init; } = Holders;
 
     /// <summary>
     /// Returns the routing to apply as soon as a node stops responding, because its clients are waiting. Its slots go to their successors.
-    /// It may still have connections, so packets of unknown ones are forwarded to it.
+    /// The node may still have connections, so packets of unknown connections are forwarded to it.
     /// </summary>
     /// <param name="node">Its index in <see cref="Nodes"/>.</param>
     /// <returns>Null if nothing changes.</returns>
@@ -80,8 +81,8 @@ public sealed record SlotRouting(
     }
 
     /// <summary>
-    /// Returns the intermediate routing that must be applied before this one, or null. Slots that are about to get a previous holder first
-    /// learn their connections, and so does a new generation.
+    /// Returns the intermediate routing that must be applied before this one; null if none is needed. That step starts recording local
+    /// connections for slots that are about to get a previous holder, and for a new generation.
     /// </summary>
     /// <param name="present">The active routing, or null.</param>
     public SlotRouting? GetPreparatoryStep(SlotRouting? present)

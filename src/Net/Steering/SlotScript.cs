@@ -89,7 +89,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
             AddSet(HashesOf(set), FlowHash.SetType, isEmptied: routing.IsStable || set == next);
         }
 
-        // An update of a full set ends its rule, so hashes are updated by rules without a verdict.
+        // nftables stops evaluating a rule if it updates a set that is full, so hashes are updated in separate rules that have no verdict.
         string[] learning = routing.EndsGeneration ? [known, next] : [known];
         var begin = string.Join(' ', learning.Select(Remember));
         var beginHash = string.Join(' ', learning.Select(RememberHash));

@@ -116,7 +116,7 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
         }
     }
 
-    /// <summary>Compares lists by content.</summary>
+    /// <summary>Compares settings, including the contents of their lists.</summary>
     private static bool AreEqual(TrackSettings a, TrackSettings b) =>
         a with { Target = b.Target } == b
         && (a.Target, b.Target) switch

@@ -101,7 +101,7 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
 
     private static byte[] Message(int number, Action<AsnWriter> write)
     {
-        // DER is BER, and the strings must be definite in length.
+        // DER is a subset of BER and always uses the definite lengths that LDAP requires.
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence())
         {

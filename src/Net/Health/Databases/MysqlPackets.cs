@@ -45,7 +45,7 @@ internal sealed class MysqlPackets(ProbeConnection connection, ReplyReader reade
     /// <summary>Ends the session, so that the server does not log a lost connection.</summary>
     public ValueTask QuitAsync(CancellationToken cancel)
     {
-        // Each command counts from 0.
+        // The sequence number restarts at 0 with each command.
         _sequence = 0;
         return SendAsync([Quit], cancel);
     }

@@ -73,7 +73,7 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
     internal static string ErrorMessage(byte[] packet) =>
         packet.Length > 3 ? ProbeText.Printable(packet.AsSpan(3)) : "an error without a message";
 
-    /// <summary>Builds the response: the user, the length-prefixed authentication data and its method.</summary>
+    /// <summary>Builds the handshake response: the user, the length-prefixed authentication data and the method name.</summary>
     private byte[] HandshakeResponse(byte[]? proof)
     {
         byte[] method = proof is null ? [] : [.. Encoding.ASCII.GetBytes(MysqlLogin.Native), 0];

@@ -17,7 +17,7 @@ internal sealed class MysqlReplication(MysqlPackets packets)
     // A column definition starts with catalog, schema, table, original table and name.
     private const int ColumnNameField = 4;
 
-    // wsrep_local_state.
+    // The value of wsrep_local_state on a Galera node that is in sync.
     private const string GaleraSynced = "4";
 
     /// <exception cref="ProbeFailure">A query failed.</exception>

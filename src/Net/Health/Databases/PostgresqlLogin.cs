@@ -72,7 +72,7 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
     private ValueTask SendAsync(byte[] body, CancellationToken cancel) =>
         connection.SendAsync(PostgresqlMessages.Message('p', body), cancel);
 
-    /// <summary>"md5" and the hash of the hash of password and user, with salt, each as hexadecimal text.</summary>
+    /// <summary>Returns "md5" + MD5(MD5(password + user) + salt), with each hash as hexadecimal text.</summary>
     private string Md5Response(byte[] salt)
     {
         var inner = Convert.ToHexStringLower(MD5.HashData(Encoding.UTF8.GetBytes(password + user)));

@@ -35,7 +35,7 @@ internal sealed class PostgresqlMessages(ReplyReader reader)
             : throw ProbeFailure.Malformed($"invalid PostgreSQL message: {ProbeText.Printable(head)}");
     }
 
-    /// <summary>A message with a type.</summary>
+    /// <summary>Builds a message: the type byte, the length and the body.</summary>
     public static byte[] Message(char type, byte[] body)
     {
         var message = new byte[1 + LengthSize + body.Length];

@@ -8,10 +8,11 @@ internal static class PostgresqlReplication
     private const byte DataRow = (byte)'D';
     private const byte ReadyForQuery = (byte)'Z';
 
-    // The number of columns and the length of the only one.
+    // A DataRow starts with the column count (2 bytes) and the length of its first and only column (4 bytes).
     private const int RowHeaderSize = 6;
 
-    // The age of the last transaction also grows while the primary is idle, so a connected replica with nothing to replay has no lag.
+    // The lag is the age of the last replayed transaction. That age also grows while the primary is idle, so the query returns 0 for a
+    // connected replica that has nothing to replay.
     private static readonly byte[] Query = PostgresqlMessages.Message('Q', Encoding.ASCII.GetBytes("""
         SELECT concat(pg_is_in_recovery()::int, ' ', CASE
           WHEN EXISTS (SELECT FROM pg_stat_wal_receiver) AND pg_last_wal_receive_lsn() <= pg_last_wal_replay_lsn() THEN 0

@@ -4,7 +4,7 @@ using System.Text;
 namespace HaActors.Net.Health.Databases;
 
 /// <summary>The client's side of SCRAM-SHA-256 without channel binding (RFC 5802 section 3, RFC 7677), for one login.</summary>
-/// <param name="name">As sent; may be empty where the protocol around it has named the user.</param>
+/// <param name="name">The user name to send; may be empty if the enclosing protocol has already sent it.</param>
 /// <param name="nonce">Printable, without a comma; new for each login.</param>
 internal sealed class ScramSha256(string name, string password, string nonce)
 {

@@ -14,7 +14,9 @@ internal sealed class GrpcHealthResponse : IFieldSink
     private const int PriorityLength = 5;
     private const byte StatusKey = 1 << 3;      // field 1, varint (grpc/health/v1/health.proto, HealthCheckResponse)
 
-    /// <summary>google.golang.org/grpc/codes, and the guide "Status codes and their use in gRPC", in the order of their numbers.</summary>
+    /// <summary>
+    /// The gRPC status names, indexed by code (google.golang.org/grpc/codes; the guide "Status codes and their use in gRPC").
+    /// </summary>
     private static readonly string[] Codes =
     [
         "OK", "CANCELLED", "UNKNOWN", "INVALID_ARGUMENT", "DEADLINE_EXCEEDED", "NOT_FOUND", "ALREADY_EXISTS", "PERMISSION_DENIED",
@@ -107,7 +109,7 @@ internal sealed class GrpcHealthResponse : IFieldSink
 
     private static string NameOf(ReadOnlySpan<byte> code) => $"{(Http2Error)BinaryPrimitives.ReadUInt32BigEndian(code)}";
 
-    /// <summary>Without padding and priority (RFC 9113 sections 6.1 and 6.2).</summary>
+    /// <summary>Returns a frame's payload without the padding and priority fields (RFC 9113 sections 6.1 and 6.2).</summary>
     private static ReadOnlySpan<byte> Content(FrameHeader frame, ReadOnlySpan<byte> payload)
     {
         var start = frame.Type == FrameType.Headers && frame.Has(FrameFlags.Priority) ? PriorityLength : 0;

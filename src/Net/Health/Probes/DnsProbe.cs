@@ -66,7 +66,7 @@ internal sealed class DnsProbe(CheckSettings check, DnsProbeSettings dns, ProbeT
         }
     }
 
-    /// <summary>Two bytes of length, then the message (RFC 1035 section 4.2.2).</summary>
+    /// <summary>Queries over TCP, where each message has a two-byte length prefix (RFC 1035 section 4.2.2).</summary>
     private async Task<DnsMessage.Reply> QueryTcpAsync(byte[] query, ProbeProgress progress, CancellationToken cancel)
     {
         progress.Layer = ProbeLayer.Connection;

@@ -8,7 +8,7 @@ namespace HaActors.Net.Health.Programs;
 /// </summary>
 public sealed class NotifyQueues(IProgramRunner programs) : IDisposable
 {
-    // Per subject. Beyond this, the oldest change and the one that reverses it are skipped.
+    // The queue limit per subject. On overflow the two oldest entries are skipped: a state change and the change that reverses it.
     private const int MaxWaiting = 10;
 
     // Outcomes kept while there is no observer, for example between two actor systems.

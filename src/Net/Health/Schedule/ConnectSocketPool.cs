@@ -48,7 +48,7 @@ internal sealed class ConnectSocketPool(Epoll epoll) : IDisposable
 
         error = 0;
         socket.Owner = owner;
-        // Other checks may be completed from here, but not this one, which does not have its socket yet.
+        // Poll before adding the socket. Polling may complete checks, and this check has not been given its socket yet.
         if (_pendingCount == MaxPending)
             PollPending();
         _pending[_pendingCount++] = socket;
@@ -115,7 +115,7 @@ internal sealed class ConnectSocketPool(Epoll epoll) : IDisposable
         var fd = Sockets.Open(family);
         if (fd < 0)
             return null;
-        // A client socket holds back the final ACK if asked to, or if it has deferred accept set. Only the latter persists across
+        // A client socket delays the final handshake ACK if TCP_QUICKACK is off or TCP_DEFER_ACCEPT is set. Only the latter persists across
         // connections (tcp_rcv_synsent_state_process in net/ipv4/tcp_input.c).
         Sockets.SetDeferAccept(fd, seconds: 1);
         if (!_free.TryPop(out var index))

@@ -15,7 +15,8 @@ namespace HaActors.Net.Health.Schedule;
 internal abstract class ScheduledCheck(
     CheckScheduler scheduler, CheckSettings check, CheckStart start, Action<CheckReport> onReport) : WheelTimer, IScheduledCheck
 {
-    // A wake-up costs as much as a probe. With more slack, too many probes of a large site would start together.
+    // A probe may be delayed by a hundredth of its interval to share a wake-up, which costs as much as a probe. With more slack, too many
+    // probes of a large site would start together.
     private const int SlackDivisor = 100;
     private const long MaxSlack = 64;
 
@@ -192,8 +193,8 @@ internal abstract class ScheduledCheck(
     }
 
     /// <summary>
-    /// Returns the time of this check's own phase that is nearest to one interval from now. Thousands of simultaneous reports would delay
-    /// the rest of the node.
+    /// Returns when to report an unchanged result: about one report interval from now, aligned to this check's phase. The phases spread the
+    /// reports, because thousands at the same time would delay the rest of the node.
     /// </summary>
     private long NextRefresh()
     {

@@ -11,7 +11,7 @@ internal sealed unsafe partial class NftLibrary : IDisposable
 {
     private const string Library = "libnftables.so.1";
 
-    /// <summary>Leaves room for descriptors that other threads open concurrently.</summary>
+    /// <summary>Below the select(2) limit of 1023, with a margin for descriptors that other threads open concurrently.</summary>
     private const int MaxDescriptor = 960;
 
     // The library keeps some state, such as interface names, per process.

@@ -17,7 +17,7 @@ internal sealed unsafe partial class RawSocket : IDisposable
     private const int ReceiveBuffer = 8;        // SO_RCVBUF
     private const int QueuePriority = 12;       // SO_PRIORITY
     private const int BindToDevice = 25;        // SO_BINDTODEVICE
-    // TC_PRIO_CONTROL, include/uapi/linux/pkt_sched.h; the IP header's TOS does not choose the queue here
+    // TC_PRIO_CONTROL, include/uapi/linux/pkt_sched.h. On these sockets the IP header's TOS does not select the transmit queue.
     private const int Control = 7;
     private const int LevelIPv4 = 0;            // SOL_IP, include/uapi/linux/in.h
     private const int HeaderIncludedIPv4 = 3;   // IP_HDRINCL

@@ -14,7 +14,7 @@ internal unsafe struct SocketName
     public const ushort FamilyIPv4 = 2;     // AF_INET
     public const ushort FamilyIPv6 = 10;    // AF_INET6
 
-    /// <summary>Bytes that the kernel may fill in.</summary>
+    /// <summary>The buffer size in bytes to pass to the kernel, enough for either address family.</summary>
     public const int Size = SizeIPv6;
 
     private const int SizeIPv4 = 16;
@@ -50,7 +50,7 @@ internal unsafe struct SocketName
         }
     }
 
-    /// <summary><see cref="FamilyIPv4"/>, <see cref="FamilyIPv6"/>, or 0: nothing.</summary>
+    /// <summary><see cref="FamilyIPv4"/>, <see cref="FamilyIPv6"/>, or 0 if the endpoint is not set.</summary>
     public readonly ushort Family => Unsafe.ReadUnaligned<ushort>(in _bytes[0]);
 
     /// <summary>The size of the structure for its family, in bytes.</summary>

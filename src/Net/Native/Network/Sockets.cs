@@ -44,7 +44,9 @@ internal static unsafe partial class Sockets
     /// <summary>Opens a TCP socket. Returns a negative value and sets errno on failure.</summary>
     public static int Open(ushort family) => socket(family, Stream | NonBlocking | CloseOnExec, 0);
 
-    /// <summary>Starts to connect. Usually fails with <see cref="Errno.InProgress"/>, then becomes writable or in error.</summary>
+    /// <summary>
+    /// Starts a connection. Usually fails with <see cref="Errno.InProgress"/>; the socket later becomes writable or reports an error.
+    /// </summary>
     public static int Connect(int fd, in SocketName name)
     {
         fixed (SocketName* address = &name)
@@ -133,8 +135,8 @@ internal static unsafe partial class Sockets
     public static void SetKeepAlive(int fd, bool isOn) => SetOption(fd, LevelSocket, KeepAliveOption, isOn ? 1 : 0);
 
     /// <summary>
-    /// Turns TCP_QUICKACK off (tcp(7)), so that ACKs wait up to 40 ms for data to accompany. Before connect, it also delays the final
-    /// handshake ACK by up to 200 ms. Accepted sockets inherit it from the listener.
+    /// Turns TCP_QUICKACK off (tcp(7)), so that an ACK waits up to 40 ms to be sent along with data. If called before connect, it also
+    /// delays the final handshake ACK by up to 200 ms. Accepted sockets inherit the setting from the listener.
     /// </summary>
     public static void DelayAcks(int fd) => SetOption(fd, LevelTcp, QuickAck, 0);
 

@@ -17,7 +17,7 @@ internal static unsafe partial class SpawnCalls
     private const int ReadOnly = 0;                 // O_RDONLY
     private const string CloseFrom = "posix_spawn_file_actions_addclosefrom_np";
 
-    /// <summary>glibc 2.34; musl lacks it.</summary>
+    /// <summary>Closes all descriptors from a given number upwards in the child. Null before glibc 2.34 and on musl.</summary>
     private static readonly delegate* unmanaged<byte*, int, int> AddCloseFrom =
         NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), CloseFrom, out var function)
             ? (delegate* unmanaged<byte*, int, int>)function

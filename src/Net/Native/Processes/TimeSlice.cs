@@ -28,7 +28,7 @@ internal static unsafe partial class TimeSlice
         Attributes attributes = default;
         if (Calls is not { } calls || syscall(calls.Get, 0, &attributes, sizeof(Attributes), 0) < 0 || attributes.Policy != Ordinary)
             return;
-        // The runtime starts its compiler thread from any thread, and it must not inherit the slice.
+        // The runtime may start its JIT compiler thread from this thread, and the compiler must not inherit the short slice.
         (attributes.Flags, attributes.Runtime) = (ResetOnFork, ShortNanoseconds);
         _ = syscall(calls.Set, 0, &attributes, 0, 0);
     }

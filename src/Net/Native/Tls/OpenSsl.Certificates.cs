@@ -68,7 +68,7 @@ internal static unsafe partial class OpenSsl
                 return false;
         }
 
-        // The end of the text is reported as an error.
+        // OpenSSL reports the end of the PEM text as an error.
         if (count > 0)
             ERR_clear_error();
         return count > 0;

@@ -18,7 +18,7 @@ internal static unsafe partial class OpenSsl
         return algorithms.Groups.Length > 0 && SetText(context, setGroupsList, 0, algorithms.Groups) != 1 ? Reason() : null;
     }
 
-    /// <summary>Without parameters a server silently skips the DHE ciphers in its list.</summary>
+    /// <summary>Enables OpenSSL's built-in DH parameters. Without parameters a server silently skips the DHE ciphers in its list.</summary>
     public static void UseAutomaticDhParameters(nint context)
     {
         const int setDhAuto = 118;      // SSL_CTRL_SET_DH_AUTO
@@ -26,7 +26,8 @@ internal static unsafe partial class OpenSsl
     }
 
     /// <summary>
-    /// Rejects revoked certificates. As in HAProxy, every CA in a chain needs a current list. Certificates in the file are not trusted.
+    /// Loads CRLs and rejects revoked certificates. As in HAProxy, every CA in a chain needs a current CRL. Any certificates in the file
+    /// are not added as trusted CAs.
     /// </summary>
     /// <param name="file">One or more lists in PEM form, or one in DER form.</param>
     /// <returns>Null on success, otherwise OpenSSL's reason.</returns>

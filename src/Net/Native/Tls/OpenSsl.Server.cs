@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native.Tls;
 
-// What a server decides for each handshake: the certificate and the client authentication.
+// The per-handshake choices of a server: which certificate to present and whether to authenticate the client.
 internal static unsafe partial class OpenSsl
 {
     /// <summary>SSL_OP_NO_TICKET.</summary>
@@ -52,7 +52,7 @@ internal static unsafe partial class OpenSsl
         return SSL_ctrl(connection, setVerifyStore, 1, store) == 1 && SSL_ctrl(connection, setChainStore, 1, store) == 1;
     }
 
-    /// <summary>A session is resumed only under the scope in which it was created.</summary>
+    /// <summary>Sets the session ID context. A session can be resumed only with the scope in which it was created.</summary>
     /// <param name="scope">At most 32 bytes (SSL_MAX_SID_CTX_LENGTH).</param>
     public static bool TrySetSessionScope(nint connection, ReadOnlySpan<byte> scope)
     {
@@ -62,12 +62,12 @@ internal static unsafe partial class OpenSsl
 
     public static bool TrySetConnectionData(nint connection, nint value) => SSL_set_ex_data(connection, AppData, value) == 1;
 
-    /// <summary>0 until it has been set.</summary>
+    /// <summary>Returns the application data of a connection; 0 if it has not been set.</summary>
     public static nint GetConnectionData(nint connection) => SSL_get_ex_data(connection, AppData);
 
     public static void SetContextData(nint context, nint value) => _ = SSL_CTX_set_ex_data(context, AppData, value);
 
-    /// <summary>The data of the context that a connection uses now.</summary>
+    /// <summary>Returns the application data of the connection's current context.</summary>
     public static nint GetContextData(nint connection) => SSL_CTX_get_ex_data(SSL_get_SSL_CTX(connection), AppData);
 
     [LibraryImport(Library)]

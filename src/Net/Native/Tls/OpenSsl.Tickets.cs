@@ -6,11 +6,12 @@ namespace HaActors.Net.Native.Tls;
 // Session tickets with keys of the application: SSL_CTX_set_tlsext_ticket_key_evp_cb(3).
 internal static unsafe partial class OpenSsl
 {
-    /// <summary>For AES-256-CBC and HMAC-SHA256, the algorithms of OpenSSL's own tickets.</summary>
+    /// <summary>Lengths in bytes for AES-256-CBC and HMAC-SHA256, the algorithms of OpenSSL's own tickets.</summary>
     public const int TicketNameLength = 16, TicketSecretLength = 32, TicketIvLength = 16;
 
     /// <summary>
-    /// TLS 1.3 sends tickets that refer to the session cache even with <see cref="NoTickets"/>, unless their number is 0.
+    /// Disables session tickets. The ticket count is also set to 0, because with <see cref="NoTickets"/> alone TLS 1.3 still sends tickets
+    /// that refer to the session cache.
     /// </summary>
     public static void DisableTickets(nint context)
     {
@@ -43,11 +44,12 @@ internal static unsafe partial class OpenSsl
         }
     }
 
-    /// <summary>As on the wire: 0x0304 for TLS 1.3.</summary>
+    /// <summary>The negotiated protocol version in wire format: 0x0304 for TLS 1.3.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static int Version(nint connection) => SSL_version(connection);
 
-    // Each resumption yields a new ticket and verifies no certificate, so a client could otherwise outlive its certificate for ever.
+    // Ignores a ticket whose client certificate has expired. Resumption verifies no certificate and issues a new ticket, so the client
+    // could otherwise keep resuming forever.
     [UnmanagedCallersOnly]
     private static int OnTicketDecrypted(nint connection, nint session, nint keyName, nuint keyNameLength, int status, nint argument)
     {

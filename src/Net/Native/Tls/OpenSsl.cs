@@ -53,7 +53,7 @@ internal static unsafe partial class OpenSsl
     /// <summary>SSL_OP_IGNORE_UNEXPECTED_EOF: treats a close without close_notify, which many clients do, as a normal close.</summary>
     public const ulong TolerateTruncation = 1ul << 7;
 
-    /// <summary>SSL_VERIFY_PEER, and with SSL_VERIFY_FAIL_IF_NO_PEER_CERT.</summary>
+    /// <summary>SSL_VERIFY_PEER alone, and combined with SSL_VERIFY_FAIL_IF_NO_PEER_CERT.</summary>
     public const int VerifyPeer = 1, VerifyRequired = 3;
 
     [ThreadStatic]
@@ -105,7 +105,9 @@ internal static unsafe partial class OpenSsl
 
     public static void SetVerify(nint context, int mode) => SSL_CTX_set_verify(context, mode, 0);
 
-    /// <param name="callback">Called in the handshake: connection, alert (out), argument; returns 0, SSL_TLSEXT_ERR_OK.</param>
+    /// <param name="callback">
+    /// Called during the handshake with the connection, the alert (out) and the argument. Returns 0 (SSL_TLSEXT_ERR_OK).
+    /// </param>
     public static void SetServerNameCallback(nint context, delegate* unmanaged<nint, int*, nint, int> callback, nint argument)
     {
         const int callbackCommand = 53, argumentCommand = 54;     // SSL_CTRL_SET_TLSEXT_SERVERNAME_CB, _ARG
@@ -114,7 +116,8 @@ internal static unsafe partial class OpenSsl
     }
 
     /// <param name="callback">
-    /// Connection, protocol and length (out), the client's list and its length, argument; 0 or 3, SSL_TLSEXT_ERR_NOACK.
+    /// Receives the connection, the selected protocol and its length (both out), the client's ALPN list and its length, and the argument.
+    /// Returns 0 if it selected a protocol, otherwise 3 (SSL_TLSEXT_ERR_NOACK).
     /// </param>
     public static void SetProtocolCallback(
         nint context, delegate* unmanaged<nint, byte**, byte*, byte*, uint, nint, int> callback, nint argument) =>

@@ -9,7 +9,7 @@ internal static unsafe partial class PeerCertificate
     private const string Crypto = "libcrypto.so.3";
     private const int CommonName = 13;      // NID_commonName, include/openssl/obj_mac.h
 
-    /// <summary>Such as <c>TLSv1.3</c>.</summary>
+    /// <summary>The negotiated protocol version, such as <c>TLSv1.3</c>.</summary>
     public static ReadOnlySpan<byte> Protocol(nint connection) =>
         MemoryMarshal.CreateReadOnlySpanFromNullTerminated(SSL_get_version(connection));
 

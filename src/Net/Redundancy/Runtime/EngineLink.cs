@@ -142,7 +142,7 @@ internal sealed class EngineLink
         return !v6 ? _source : peers.IsEmpty || peers[0].IsLinkLocal ? LinkLocal : _globals.FirstOrDefault();
     }
 
-    /// <summary>Why VIPs of a family cannot run here; null if at most the carrier is missing.</summary>
+    /// <summary>Why VIPs of a family cannot run here; null if they can, or if only the carrier is missing.</summary>
     public string? UnavailableReason(bool v6) =>
         Index == 0 ? _missingInterfaceMessage : !v6 && (_source.IsNone || !LostV4.IsNone) ? MissingV4Message : null;
 
@@ -188,7 +188,7 @@ internal sealed class EngineLink
     /// <summary>Sets the callback that signals a queued frame, and the counter for dropped frames.</summary>
     public void Connect(Action wake, DropLog drops, Notifier notifier) => (_wake, _drops, _notifier) = (wake, drops, notifier);
 
-    /// <summary>Call before a new capture thread starts.</summary>
+    /// <summary>Call before a new capture thread starts, so that the thread sets its own scheduling priority.</summary>
     public void ExpectCapture() => _isCapturePrioritySet = false;
 
     /// <summary>Queues a frame for the redundancy thread unless it is irrelevant. Runs on the link's capture thread.</summary>

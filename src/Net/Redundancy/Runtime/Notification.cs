@@ -62,8 +62,8 @@ internal readonly record struct Notification
     public long Timestamp { get; init; }
 
     /// <summary>
-    /// Ticks from a transition's trigger until it was processed; -1 if this is not a transition. The next property covers the time from
-    /// then to the last effect.
+    /// Ticks from a transition's trigger until it was processed; -1 if this is not a transition. <c>Announce</c> covers the time from then
+    /// to the last effect.
     /// </summary>
     public long Decide { get; init; }
 

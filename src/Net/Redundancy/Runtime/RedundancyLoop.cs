@@ -186,8 +186,8 @@ internal sealed class RedundancyLoop : IDisposable
         var next = Math.Min(timers, _peers.Next);
         Wait(next == TimerTable.Never ? -1 : Math.Max(0, next - Ticks.Now) * NanosecondsPerTick);
 
-        // Most wake-ups of an idle node are for a heartbeat, and their cost depends on how much code they touch. A renewal waits for such a
-        // wake-up.
+        // Most wake-ups of an idle node are for a heartbeat and skip the full pass, because their cost depends on how much code they touch.
+        // Address renewal has no wake-up of its own and runs during one of these.
         if (_ready != 0 || Math.Min(timers, _renewal.Next) <= Ticks.Now)
         {
             ProcessPending();

@@ -28,8 +28,8 @@ public sealed record RedundancyOptions
     public bool CrashGuard { get; init; } = true;
 
     /// <summary>
-    /// A descriptor that the crash guard keeps open until the addresses are removed; negative for none. The kernel forwards packets while
-    /// it is open, and would treat them as local after that.
+    /// The descriptor that owns the kernel forwarding rules; negative for none. The crash guard keeps it open until the addresses are
+    /// removed. If it closed earlier, the kernel would treat forwarded packets as local.
     /// </summary>
     public int KeptOpen { get; init; } = -1;
 

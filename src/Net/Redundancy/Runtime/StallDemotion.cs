@@ -3,12 +3,12 @@ using HaActors.Net.Redundancy.Runtime.Timing;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// Lowers this node's Masters to <see cref="OwnerPriority.Isolated"/> after a stall that outlasted their addresses. A successor that
+/// Lowers this node's Masters to <see cref="OwnerPriority.Isolated"/> after a stall so long that their addresses expired. A successor that
 /// took over meanwhile has the clients by now, and must not be preempted without a handover. Runs on the redundancy thread.
 /// </summary>
 internal sealed class StallDemotion(VipTable vips, VipStepper stepper)
 {
-    // A successor replies to the first advert with a lower priority, so this only has to cover a few lost frames.
+    // A successor replies as soon as it receives a lower-priority advert, so the demotion only has to outlast a few lost frames.
     private static readonly long Duration = Ticks.PerSecond;
 
     private long _restoreAt = TimerTable.Never;
@@ -19,7 +19,9 @@ internal sealed class StallDemotion(VipTable vips, VipStepper stepper)
         SetStalled(true);
     }
 
-    /// <summary>Restores the Masters that were not replaced. A replaced one is restored by its next planned priority.</summary>
+    /// <summary>
+    /// Restores the priority of VIPs that are still Master. A VIP that was taken over stays demoted until the plan next sets its priority.
+    /// </summary>
     public void RestoreIfDue(long now)
     {
         if (now < _restoreAt)

@@ -8,7 +8,7 @@ namespace HaActors.Net.Redundancy.Runtime;
 /// </summary>
 internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
 {
-    // Two links detect the same failure at slightly different times.
+    // The shortest deferral of a takeover. Two links detect the same failure at slightly different times.
     private static readonly long MinWait = Ticks.PerSecond / 200;
 
     /// <summary>Checks whether all VIPs of each group can run. Call at the end of each pass.</summary>

@@ -37,7 +37,7 @@ internal sealed class VipMachine
     /// <summary>A track of the VIP has failed.</summary>
     public bool IsFaulted { get; set; }
 
-    /// <summary>True if this node was Master during a stall that outlasted the address, so another node may be serving it.</summary>
+    /// <summary>True if this node was Master during a stall so long that the address expired. Another node may be serving it.</summary>
     public bool WasStalled { get; set; }
 
     /// <summary>
@@ -136,10 +136,10 @@ internal sealed class VipMachine
     /// <summary>The Master without heartbeats seen in the last poll; default for none.</summary>
     public WireAddress UnconfirmedExternalMaster { get; set; }
 
-    /// <summary>With VRRP version 2: 0-8 bytes.</summary>
+    /// <summary>The VRRP version 2 password, 0-8 bytes.</summary>
     public byte[] Password { get; private set; } = [];
 
-    /// <summary>With CARP only.</summary>
+    /// <summary>Null unless the protocol is CARP.</summary>
     public CarpAdvertWriter? Carp { get; private set; }
 
     /// <summary>The unicast peers, without this node.</summary>
@@ -160,13 +160,13 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time when that claim was reported, because no advertisement explained it; 0: never.</summary>
     public long ClaimedAt { get; set; }
 
-    /// <summary>Stopwatch time of the last advertisement with its id that had another password or interval; 0: none.</summary>
+    /// <summary>Stopwatch time of the last advert with this VIP's ID but a different password or interval; 0 for none.</summary>
     public long MismatchAt { get; set; }
 
-    /// <summary>Stopwatch time when this Master last probed for another host with its addresses; 0 for never.</summary>
+    /// <summary>Stopwatch time when this Master last probed whether another host has its addresses; 0 for never.</summary>
     public long ProbedAt { get; set; }
 
-    /// <summary>State of the <see cref="WireObserver"/>.</summary>
+    /// <summary>The competing adverts that the <see cref="WireObserver"/> has counted.</summary>
     public WireObserver.Contest Contest { get; set; }
 
     /// <summary>Stopwatch time before which no further claim is countered.</summary>

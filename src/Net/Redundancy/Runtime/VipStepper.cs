@@ -53,8 +53,9 @@ internal sealed class VipStepper(
     }
 
     /// <summary>
-    /// The actors need milliseconds to request a backup's priority, and seconds while the node rejoins. With an owner's priority, this node
-    /// would meanwhile preempt a successor that lowers its own, without a handover.
+    /// Lowers the priority to a backup's as soon as the VIP stops being Master. The actors would need milliseconds to request that, or
+    /// seconds while the node rejoins the cluster. With an owner's priority, this node would meanwhile preempt, without a handover, a
+    /// successor that lowers its own priority.
     /// </summary>
     private void DropOwnerPriority(VipMachine machine)
     {

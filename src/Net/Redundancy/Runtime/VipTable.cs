@@ -37,7 +37,7 @@ internal sealed class VipTable
     /// <summary>Holds the addresses of all VIPs, so that renewal does not allocate.</summary>
     public InterfaceAddress[] RenewalBuffer { get; private set; } = [];
 
-    /// <summary>Shortest advertisement interval, ticks; <see cref="TimerTable.Never"/>: no VIP is open.</summary>
+    /// <summary>The shortest advert interval in ticks; <see cref="TimerTable.Never"/> if no VIP is open.</summary>
     public long MinInterval { get; private set; } = TimerTable.Never;
 
     public VipMachine? Find(string name) => _byName.GetValueOrDefault(name);

@@ -8,7 +8,7 @@ namespace HaActors.Net.Redundancy.Runtime.Addresses;
 /// </summary>
 internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper, Announcer announcer, Notifier notifier)
 {
-    /// <summary>How long a claim counts unless a probe confirms it.</summary>
+    /// <summary>How long another host's claim to an address counts as a conflict, unless a probe confirms it again.</summary>
     public static readonly long ClaimTimeout = Ticks.PerSecond * 3;
 
     /// <summary>
@@ -17,7 +17,8 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     /// </summary>
     private const long Grace = 10_000;
 
-    // Frames from the previous owner may still arrive after a takeover, and a burst of announcements is in progress anyway.
+    // Claims are ignored for this long after a takeover. Frames from the previous owner may still arrive, and a burst of announcements is
+    // in progress anyway.
     private static readonly long MoveGrace = Ticks.PerSecond / 10;
 
     // Two hosts that counter each other's announcements must not flood the segment. RFC 5227 section 2.4 specifies 10 s for hosts.
@@ -69,7 +70,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
                 continue;
             }
 
-            // Only this node receives the reply to its probe, so there is nothing to counter.
+            // A reply to this node's own probe reaches no other host, so record the conflict without announcing the address again.
             if (!claim.ReplyTo.IsNone && link.IsOwn(claim.ReplyTo) && now - machine.ProbedAt < ProbeInterval)
             {
                 (machine.Conflict, machine.ClaimedAt) = (claim, now);

@@ -9,11 +9,12 @@ namespace HaActors.Net.Redundancy.Runtime.Addresses;
 /// </summary>
 internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses, VipStepper stepper, StallMeter stalls)
 {
-    // A stall may last two thirds of the address lifetime before the address is lost (NetlinkAddressTable.LifetimeSeconds).
+    // With this interval, addresses survive a stall of two thirds of their lifetime (NetlinkAddressTable.LifetimeSeconds).
     private static readonly long Interval = Ticks.PerSecond / 4;
 
-    // A later wake-up means that the thread was stopped or starved; this is about the Master_Down_Interval of 10 ms adverts. The address
-    // may have moved, so renewal waits for the capture thread to deliver pending frames. A thread that is always late must still renew.
+    // A wake-up that is later than this means that the thread was stopped or starved. The value is roughly the Master_Down_Interval for 10
+    // ms adverts, so another node may have taken the address. Renewal then waits for the capture thread to deliver pending frames, but only
+    // MaxDeferrals times, because a thread that is always late must still renew.
     private static readonly long StallThreshold = Ticks.PerSecond / 40;
     private static readonly long CatchUpDelay = Ticks.PerSecond / 100;
     private const int MaxDeferrals = 3;

@@ -15,7 +15,7 @@ internal sealed class ArpFilter(CrashCleanupList vips, Notifier notifier, Nft nf
 {
     private const string Description = $"nftables table {ArpScript.Table}";
 
-    // Many VIPs open together, and none becomes Master sooner than this.
+    // Coalesces the updates for VIPs that open together. No VIP becomes Master within this delay.
     private static readonly TimeSpan DebounceDelay = TimeSpan.FromMilliseconds(20);
 
     private readonly InterfaceChanges _changes = new();
@@ -61,7 +61,7 @@ internal sealed class ArpFilter(CrashCleanupList vips, Notifier notifier, Nft nf
 
     private void Apply(string script)
     {
-        // Without nftables the Linux default applies. The manual describes the manual settings for that case.
+        // Without nftables, Linux keeps its default ARP behaviour. The documentation describes what to configure by hand in that case.
         if (script == _script || !nft.TryRun(script.Length > 0 ? script : ArpScript.Build([], [], nft.Flags), out _))
             return;
         _script = script;

@@ -106,7 +106,8 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             : RecordMismatch(machine, DropReason.BadAuthentication);
     }
 
-    // The sender ignores this node's advertisements too, so it may hold the same addresses.
+    // Records an advert with a different password or interval. Its sender ignores this node's adverts too, so it may hold the same
+    // addresses.
     private static DropReason RecordMismatch(VipMachine machine, DropReason reason)
     {
         machine.MismatchAt = Ticks.Now;

@@ -16,7 +16,7 @@ internal sealed class AdvertSender(Notifier notifier)
     private long _unsent;
     private long _nextUnsentNotice;
 
-    /// <summary>Thread-safe.</summary>
+    /// <summary>Number of adverts sent. Thread-safe.</summary>
     public long Sent => Volatile.Read(ref _sent);
 
     /// <summary>Number of adverts that the kernel failed to send. Thread-safe.</summary>

@@ -18,7 +18,7 @@ internal sealed class ProtocolMismatchGuard(VipStepper stepper, Notifier notifie
 {
     private static readonly long NoticeInterval = 60 * Ticks.PerSecond;
 
-    /// <summary>Passes the advert to the state machine as one that outranks it, and warns the operator.</summary>
+    /// <summary>Passes the advert to the state machine as if it outranked this node, and warns the operator.</summary>
     public void OnAdvert(VipMachine machine, in OtherAdvert advert)
     {
         var now = Ticks.Now;

@@ -12,7 +12,8 @@ namespace HaActors.Net.Redundancy.Runtime.Adverts;
 /// </summary>
 internal sealed class WireObserver
 {
-    // A planned move or a probe causes one advertisement. A second Master causes a series.
+    // A conflict is reported once this many samples have seen a new competing advert. A planned move or a probe causes only one advert,
+    // whereas a second Master keeps sending them.
     private const int MinConflictSamples = 4;
 
     private static readonly long SampleInterval = Ticks.PerSecond / 10;
@@ -171,12 +172,12 @@ internal sealed class WireObserver
         return _sample.Count != _published.Count;
     }
 
-    /// <summary>Advertisements of another router that a Master has received.</summary>
-    /// <param name="LastAdvertAt">Ticks of the last one.</param>
-    /// <param name="Samples">How many samples have found a new one.</param>
+    /// <summary>A series of competing adverts that this node has received as Master.</summary>
+    /// <param name="LastAdvertAt">The time of the last advert, in ticks.</param>
+    /// <param name="Samples">The number of samples that saw a new advert.</param>
     public readonly record struct Contest(WireAddress Source, long LastAdvertAt, int Samples);
 
-    // A peer's array of addresses is replaced, never modified, so the notifier thread may read it.
+    // One observation in a sample. A peer's array of addresses is replaced, never modified, so the notifier thread may read it.
     private readonly record struct Fact(
         FactKind Kind,
         string Vip,

@@ -21,7 +21,8 @@ internal sealed class HeartbeatMonitor(
     // More peers than this can only come from forged heartbeats.
     private const int MaxPeers = 128;
 
-    // When 30 % loss sets in, three single probes all fail one time in eight. Copies make that one in 400 and cost no time.
+    // At the onset of 30 % packet loss, three single probes all fail one time in eight. Sending each retry as several copies reduces that
+    // to one in 400 and adds no delay.
     private const int CopiesPerRepeatedProbe = 4;
 
     private const uint HeartbeatsPerReview = 33;
@@ -29,14 +30,15 @@ internal sealed class HeartbeatMonitor(
     // With a single peer heartbeats are unicast, and one in this many is multicast.
     private const uint HeartbeatsPerMulticast = 16;
 
-    // Microseconds. A peer that was silent for longer may have missed too many adverts.
+    // A peer that returns after a longer silence may have missed too many adverts, so the local Masters advertise immediately. In
+    // microseconds.
     private const long AdvertRequestThreshold = 500_000;
 
-    // Heartbeats are read in batches, in time to detect a missing peer; the kernel timestamps them. This bound exists because one may also
-    // request adverts.
+    // Heartbeats carry kernel timestamps, so they can be read in batches, just in time to detect a missing peer. The delay is still
+    // bounded, because a heartbeat may also request adverts.
     private static readonly long MaxReadInterval = Ticks.PerSecond / 40;
 
-    // Late replies are useful too.
+    // How long after a probe its replies are accepted. Even a late reply proves that the host is alive.
     private static readonly long ProbeReplyWindow = Ticks.PerSecond;
 
     private static readonly long Interval = PeerFailureDetector.HeartbeatInterval * Ticks.PerMicrosecond;
@@ -114,8 +116,8 @@ internal sealed class HeartbeatMonitor(
                 link.ReadBy = Math.Min(link.ReadBy, peer.State.Due * Ticks.PerMicrosecond);
                 Next = Math.Min(Next, link.ReadBy);
 
-                // If a peer's timeout precedes the next heartbeat, send the heartbeat at that time. The nodes soon alternate, and none
-                // wakes only to check.
+                // If a peer's timeout is due before this node's next heartbeat, send the heartbeat early, at that time. The nodes soon send
+                // in alternation, and none needs an extra wake-up to check a timeout.
                 if (peer.State.Phase == PeerPhase.Alive)
                     _nextHeartbeat = Math.Min(_nextHeartbeat, peer.State.Due * Ticks.PerMicrosecond);
             }
@@ -169,7 +171,8 @@ internal sealed class HeartbeatMonitor(
             link.HeartbeatFrameLength = Heartbeat.Write(link.HeartbeatFrame, link.Mac, _cluster, _incarnation, link.OwnAddresses);
         Heartbeat.Update(link.HeartbeatFrame, _sequence, vips.AdvertRequestId, DestinationFor(link));
 
-        // A node that receives nothing cannot report that on the cluster port, because TCP needs both directions.
+        // List the silent peers in the heartbeat. A node that can send but not receive cannot report that on the cluster port, because TCP
+        // needs both directions.
         var length = link.HeartbeatFrameLength;
         foreach (var peer in link.Peers)
         {
@@ -189,7 +192,7 @@ internal sealed class HeartbeatMonitor(
 
     private void Read(EngineLink link, long now)
     {
-        // Queued frames arrived after the last read, whatever their wall-clock timestamps claim.
+        // Every queued frame arrived after the last read. That bounds its age even if its wall-clock timestamp is wrong.
         var start = Ticks.Now / Ticks.PerMicrosecond;
         var oldest = start - link.ReadAt;
         link.ReadAt = start;
@@ -317,8 +320,9 @@ internal sealed class HeartbeatMonitor(
     }
 
     /// <summary>
-    /// Probes by ARP, which the kernel answers immediately, regardless of its packet filter and its processes. Nodes without IPv4 use
-    /// neighbour discovery. A pair in which only one has IPv4 stays unproven, so its adverts decide.
+    /// Probes a peer by ARP, which its kernel replies to immediately, regardless of packet filters and stalled processes. Nodes without
+    /// IPv4 use neighbour discovery. If only one of the two nodes has IPv4, the peer stays Unproven and only missing adverts reveal its
+    /// failure.
     /// </summary>
     private void SendProbe(EngineLink link, Peer peer)
     {
@@ -367,8 +371,8 @@ internal sealed class HeartbeatMonitor(
     }
 
     /// <summary>
-    /// Whether the address belongs to this peer and no other live peer claims it. The death of a peer that borrowed an address must not
-    /// count against the real owner.
+    /// Whether the address belongs to this peer and no other live peer lists it. If two peers list an address, the death of one must not
+    /// trigger a takeover from the other.
     /// </summary>
     private static bool IsSoleOwner(EngineLink link, Peer peer, WireAddress address)
     {

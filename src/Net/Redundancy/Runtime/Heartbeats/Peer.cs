@@ -9,13 +9,14 @@ internal sealed class Peer
     private const int MinGaps = 3;
     private const long GapTimeout = 3_000_000;
 
-    // Short enough for status to show a fault within a second, long enough to ignore a scheduling delay. Microseconds.
+    // A peer counts as silent after this many microseconds without a heartbeat: short enough for status to show a fault within a second,
+    // and long enough to ignore a scheduling delay.
     private const long SilentAfter = 400_000;
 
     // This many missing heartbeats in a row are an outage: long enough for the peer to have taken an address and returned it.
     private const int MinOutage = 4;
 
-    // Microseconds. After an outage, two owners of one address have settled which of them stays within this time.
+    // The time that two owners of one address need after an outage to decide which of them keeps it, in microseconds.
     private const long SettleTime = 250_000;
 
     private int _gaps;
@@ -63,7 +64,7 @@ internal sealed class Peer
             _settledAt = at + SettleTime;
     }
 
-    /// <summary>Returns true once for each outage of its heartbeats, shortly after they have resumed.</summary>
+    /// <summary>Returns true once per heartbeat outage, shortly after the peer's heartbeats have resumed.</summary>
     /// <param name="now">Microseconds.</param>
     public bool TryCompleteOutage(long now)
     {
@@ -73,7 +74,7 @@ internal sealed class Peer
         return true;
     }
 
-    /// <summary>Whether its heartbeats have had repeated gaps until recently.</summary>
+    /// <summary>Whether the peer's heartbeats have recently had repeated gaps.</summary>
     /// <param name="now">Microseconds.</param>
     public bool IsLossy(long now) => _gaps == MinGaps && now - _lastGapAt < GapTimeout;
 

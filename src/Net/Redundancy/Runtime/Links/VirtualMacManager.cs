@@ -6,8 +6,9 @@ namespace HaActors.Net.Redundancy.Runtime.Links;
 
 /// <summary>Creates, sets down and deletes the links of VIPs with virtual MACs. Runs on the notifier thread.</summary>
 /// <remarks>
-/// In a planned move, a late frame from the previous owner may briefly redirect the switch to it. Two attempted fixes lost more pings:
-/// serving 4 ms longer on the previous owner (24 to 48), and announcing only by ARP replies on the new owner (up to 38).
+/// In a planned move, a late frame from the previous owner may briefly make the switch send traffic back to it. Two attempted fixes lost
+/// more pings: serving 4 ms longer on the previous owner (24 to 48 lost), and announcing only by ARP replies on the new owner (up to 38
+/// lost).
 /// </remarks>
 internal sealed class VirtualMacManager(
     RedundancyLoop loop, CrashCleanupList cleanup, Notifier notifier, ArpSettings arp, KernelStateMonitor states)

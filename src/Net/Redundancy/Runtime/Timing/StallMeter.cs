@@ -12,7 +12,7 @@ internal sealed class StallMeter
 
     private long _maxLateness;
     private long _count;
-    private bool _isCounted;                                // in this pass
+    private bool _isCounted;                                // the current wake-up has already been counted as late
     private long _stall;                                    // lateness of the last late wake-up, in ticks
     private long _stalledAt = -TimerTable.Never / 2;        // when that stall ended
     private long _nextNotice;
