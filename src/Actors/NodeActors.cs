@@ -100,7 +100,7 @@ internal static class NodeActors
             .Receives<ClusterSnapshot>()
             .Receives<SpreadMessages.SlotsAssigned>();
 
-        // If it started earlier, the first report after a reload would claim that this node owns nothing.
+        // Starts after the VIP states are known. Otherwise the first report after a reload would claim that this node owns no VIPs.
         yield return new ChildSpec("cluster-watch", Lifetime.Topology, _ => ClusterWatchActor.Props(timings.DuplicateNameDelay))
             .Critical()
             .IgnoresBackends()

@@ -102,7 +102,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
         return wasAwaited;
     }
 
-    /// <summary>Keeps a message for the children of the next revision.</summary>
+    /// <summary>Stashes a message during a reload, until the children of the next revision have started.</summary>
     private void Defer(object message)
     {
         if (!_reload.IsOutdated(message, Sender))

@@ -46,22 +46,22 @@ public sealed record NodeServices(
     /// <summary>Creates the loggers of the process log.</summary>
     public ILoggerFactory Logs { get; init; } = NullLoggerFactory.Instance;
 
-    /// <summary>The part that health checks use.</summary>
+    /// <summary>The subset of these services that health checks use.</summary>
     public HealthServices Health => new(Probes, Checks, HealthStates, Time);
 
-    /// <summary>The part that VIPs use.</summary>
+    /// <summary>The subset of these services that the VIP actors use.</summary>
     public VipServices Vips => new(Redundancy, Memory, Outside, VipPrograms, Notify, Time, Moving, Spreading);
 
-    /// <summary>The part that planned moves use.</summary>
+    /// <summary>The subset of these services that planned moves use.</summary>
     public HandoverServices Moving => new(Handover, Moves, Time);
 
-    /// <summary>The part that spread VIPs use.</summary>
+    /// <summary>The subset of these services that spread VIPs use.</summary>
     public SpreadServices Spreading => new(Spread, Redundancy, Handover, Time);
 
-    /// <summary>The part that frontends and backends use.</summary>
+    /// <summary>The subset of these services that frontends and backends use.</summary>
     public TrafficServices Traffic => new(DataPlane, Names, HealthStates, Overrides, Notify, Problems, Time);
 
-    /// <summary>The part that gossip uses.</summary>
+    /// <summary>The subset of these services that the gossip actor uses.</summary>
     public GossipServices Gossip => new(Memory, Intent, new ReportSources(Redundancy, LocalStatus, Outside, Spread, Moves), Time);
 
     /// <summary>The health check results so far.</summary>
@@ -82,7 +82,7 @@ public sealed record NodeServices(
     /// <summary>The tracks that VIPs depend on besides their interface.</summary>
     public ITrackMonitor Tracks { get; init; } = TrackMonitor.Empty;
 
-    /// <summary>Nodes outside the cluster, which only adverts reach.</summary>
+    /// <summary>Tracks the nodes that run outside the cluster and can be coordinated with only by adverts.</summary>
     public OutsideNodes Outside { get; } = new();
 
     /// <summary>The traffic totals of all nodes.</summary>
@@ -103,7 +103,7 @@ public sealed record NodeServices(
     /// <summary>The active bans.</summary>
     public BanRegistry Bans { get; } = new();
 
-    /// <summary>One per process.</summary>
+    /// <summary>Counts events that have no dedicated counter. One per process.</summary>
     public EventTally Tally { get; init; } = new();
 
     /// <summary>The session ticket keys of this node and its peers.</summary>

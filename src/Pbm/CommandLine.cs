@@ -49,7 +49,7 @@ internal static class CommandLine
 
     private static string TakeValue(ArgumentHelp argument, Queue<string> rest)
     {
-        // A word such as "false" is passed on for the node to reject, rather than taken as "yes" and a name.
+        // A flag without a value means "yes". "true" and "false" are passed on for the node to reject, not read as positional arguments.
         if (argument.Values.Contains("yes") && rest.FirstOrDefault() is not ("yes" or "no" or "true" or "false"))
             return "yes";
         return rest.TryDequeue(out var value) ? value : throw new FormatException($"Switch {argument.Switches[0]} needs a value.");

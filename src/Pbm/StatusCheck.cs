@@ -13,7 +13,9 @@ internal static class StatusCheck
     /// <summary>Below the 10 s after which NRPE kills a plugin by default.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
-    /// <summary>True for a malformed check too, because a monitor would read pbm's usual exit status 2 as critical.</summary>
+    /// <summary>
+    /// Whether the command is a status check, even a malformed one: a monitor would read pbm's usual exit status 2 as critical.
+    /// </summary>
     public static bool IsRequested(IReadOnlyList<string> words) =>
         words is ["status", ..]
         && words.SelectMany(word => word.Split('=', 2)).ToList() is var parts

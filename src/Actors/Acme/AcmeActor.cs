@@ -12,7 +12,7 @@ namespace HaActors.Actors.Acme;
 /// </summary>
 internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
 {
-    // A minority orders too, eventually: a duplicate is better than an expired certificate.
+    // How long a node without a majority waits before it orders a certificate. A duplicate is better than an expired certificate.
     private static readonly TimeSpan HalfDelay = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MinorityDelay = TimeSpan.FromMinutes(5);
 

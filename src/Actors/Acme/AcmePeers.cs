@@ -3,7 +3,9 @@ using HaActors.Actors.Model;
 
 namespace HaActors.Actors.Acme;
 
-/// <summary>This node's view of its peers, which decides whether it may order. There is no lock that could go stale.</summary>
+/// <summary>
+/// This node's view of its peers, which decides whether it may order a certificate. No cluster-wide lock is used, so none can go stale.
+/// </summary>
 /// <param name="Digests">By the name of each reachable peer; null until the peer has sent one.</param>
 /// <param name="OrderDelay">How long to wait for missing nodes, which may have the certificate or be ordering it. 0 in a majority.</param>
 /// <param name="Since"><see cref="TimeProvider.GetTimestamp"/> when that wait began.</param>
@@ -12,10 +14,10 @@ public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests,
     /// <summary>The view before the actors have started.</summary>
     public static readonly AcmePeers None = new([], TimeSpan.MaxValue, 0);
 
-    /// <summary>There are peers, but the connections to them are not fit for private keys.</summary>
+    /// <summary>True if there are peers, but the cluster connections are not authenticated, so private keys cannot be shared.</summary>
     public bool IsUnauthenticated { get; init; }
 
-    /// <summary>Why this node may not order now, or null if it may.</summary>
+    /// <summary>Returns the reason why this node may not order a certificate now, or null if it may.</summary>
     public string? Obstacle(TimeProvider time) => this switch
     {
         { IsUnauthenticated: true } => "the cluster has no key; create one with haactors cluster-key and restart the nodes",
@@ -27,14 +29,14 @@ public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests,
     public bool AgreeWith(AcmeDigest own) => Digests.Values.All(digest => digest?.Hash == own.Hash);
 
     /// <summary>
-    /// The node that orders a certificate: the one that has begun, otherwise the first by name. Failures pass the task on, because one
-    /// node may be unable to reach the CA.
+    /// Returns the node that orders a certificate: the one that has already started the order, otherwise the first by name. After failures
+    /// the next node tries, because one node may be unable to reach the CA.
     /// </summary>
     public string Orderer(string self, AcmeRenewal renewal)
     {
         var candidates = Digests.Where(peer => peer.Value?.Wanted.Contains(renewal.Id) == true).Select(peer => peer.Key)
             .Append(self).Order(StringComparer.Ordinal).ToList();
-        // The challenge type alternates with each failure, so a node gets two turns.
+        // The challenge type alternates with each failure, so the ordering node changes only after every second failure.
         return renewal.IsOrdering && candidates.Contains(renewal.Author)
             ? renewal.Author
             : candidates[(renewal.Failures + 1) / 2 % candidates.Count];

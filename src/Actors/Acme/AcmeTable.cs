@@ -11,7 +11,9 @@ namespace HaActors.Actors.Acme;
 /// </summary>
 public sealed class AcmeTable(TimeProvider time)
 {
-    /// <summary>A certificate has at most three entries. The oldest are dropped, which are those of former configurations.</summary>
+    /// <summary>
+    /// A certificate has at most three entries. Above this limit the oldest entries are dropped; they belong to earlier configurations.
+    /// </summary>
     public const int MaxEntries = 3000;
 
     private static readonly Comparer<AcmeEntry> ByAge = Comparer<AcmeEntry>.Create((a, b) =>
@@ -22,10 +24,14 @@ public sealed class AcmeTable(TimeProvider time)
     private volatile AcmeDigest _digest = new("", "", []);
     private volatile AcmePeers _peers = AcmePeers.None;
 
-    /// <summary>Raised under the table's lock after entries have changed, before <see cref="Digest"/> confirms that to the peers.</summary>
+    /// <summary>
+    /// Raised under the table's lock after entries have changed, before the new <see cref="Digest"/> reports the change to the peers.
+    /// </summary>
     public event Action? Applying;
 
-    /// <summary>Raised after <see cref="Digest"/> has changed, with the new entries that no peer has sent. It must not block.</summary>
+    /// <summary>
+    /// Raised after <see cref="Digest"/> has changed, with the new entries that did not come from a peer. Handlers must not block.
+    /// </summary>
     public event Action<ImmutableArray<AcmeEntry>>? Changed;
 
     public IEnumerable<AcmeEntry> Entries => _entries.Values;

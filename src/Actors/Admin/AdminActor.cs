@@ -103,7 +103,7 @@ internal sealed class AdminActor : ReceiveActor
 
     private ImmutableArray<StatusMessages.ProblemRow> Problems()
     {
-        // A reload replaces this actor, possibly in the middle of a fault. Unknown must not look like good.
+        // A reload replaces this actor, possibly during a fault. Until the first snapshot arrives, the status must not appear healthy.
         if (_snapshot is null)
             return [new("starting", ProblemSeverity.Warning, $"{_settings.Node.Name} is starting or reloading. Try again shortly.", "")];
 

@@ -15,7 +15,7 @@ public sealed class EventTally
     /// <summary>The reason used once the counter limit is reached.</summary>
     public const string Other = "other";
 
-    // Fits a column in a terminal.
+    // Short enough for a table column in a terminal.
     private const int MaxReasonLength = 80;
 
     private readonly ConcurrentDictionary<(string Area, string Kind, string Reason), long> _counts = new();

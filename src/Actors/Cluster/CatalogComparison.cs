@@ -52,7 +52,9 @@ internal sealed class CatalogComparison
     public static bool Differ(ClusterSnapshot snapshot) =>
         snapshot.Reports.Values.Select(report => report.CatalogHash).OfType<string>().Distinct().Skip(1).Any();
 
-    /// <summary>False while a reachable node has not yet noticed that its catalog is needed.</summary>
+    /// <summary>
+    /// False while the catalogs differ and a reachable node has sent only the hash of its catalog, not the catalog itself.
+    /// </summary>
     public static bool IsComplete(ClusterSnapshot snapshot) =>
         !Differ(snapshot)
         || snapshot.Reports.Values.All(report =>
@@ -104,7 +106,7 @@ internal sealed class CatalogComparison
         var established = missing.ToDictionary(pair => pair.Key, pair => pair.Value.Count(IsEstablished));
         foreach (var (node, items) in missing.Where(pair => pair.Value.Count > 0))
         {
-            // If every node lacks something, those that lack the least remain candidates.
+            // If every node lacks something, the nodes that lack the fewest established items can still own the VIP.
             _gaps[(node, vip)] = new Gap(NameList.Of(items.Select(item => item.Text)), established[node] > established.Values.Min());
         }
 
@@ -112,7 +114,7 @@ internal sealed class CatalogComparison
             || (owner is not null && offers.TryGetValue(owner, out var served) && served.GetValueOrDefault(item));
     }
 
-    // A node with a backend that the other lacks may have renamed it. Clients cannot tell.
+    // Missing backends are ignored if the node has a backend that the other node lacks: this may be a rename, which clients cannot see.
     private static IEnumerable<Item> MissingFrom(Dictionary<Item, bool> own, Dictionary<Item, bool> other)
     {
         var mayBeRenamed = own.Keys.Any(item => item.IsBackend && !other.ContainsKey(item));

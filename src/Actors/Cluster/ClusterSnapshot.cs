@@ -167,7 +167,7 @@ public sealed record ClusterSnapshot(
         && CatalogComparison.IsComplete(this)
         && Reports.Values.All(report => report.Epoch == 0 || !HasNewerPlan(report));
 
-    /// <summary>Whether the member has reported in its current incarnation.</summary>
+    /// <summary>Whether a report has arrived from the member's current actor system (incarnation), not only from an earlier one.</summary>
     public bool HasReported(NodeMember node) =>
         Reports.TryGetValue(node.Name, out var report) && report.Incarnation == node.Incarnation;
 
@@ -197,7 +197,8 @@ public sealed record ClusterSnapshot(
         };
     }
 
-    // The incarnation in the membership wins over any other. Between two unknown incarnations, the later message wins.
+    // Messages of one incarnation are ordered by version. A message of another incarnation replaces the stored one, unless the stored one
+    // is from the incarnation that is currently a member.
     private bool IsNewer(string node, long incarnation, long version, long knownIncarnation, long knownVersion) =>
         incarnation == knownIncarnation
             ? version > knownVersion

@@ -4,7 +4,7 @@ namespace HaActors.Actors.Cluster;
 
 /// <summary>
 /// Records whether nodes of this site run outside the cluster, for example with an incompatible earlier version or with other keys. Only
-/// adverts coordinate the two groups. One per process; thread-safe.
+/// VRRP or CARP adverts then coordinate those nodes with the cluster. One per process; thread-safe.
 /// </summary>
 public sealed class OutsideNodes
 {

@@ -34,8 +34,8 @@ internal static class Quorum
                 node.Address.Equals(leader) && snapshot.HasReported(node) && snapshot.Reports[node.Name].PlanStamp == plan.Stamp));
 
     /// <summary>
-    /// The share of the site that this node reaches. The site consists of the members, the seeds and the failed nodes. A node that left
-    /// gracefully or was forgotten counts only against a full <see cref="SiteShare.Majority"/>, and only if it is a seed.
+    /// Returns the share of the site that this node can reach. The site consists of the members, the seeds and the failed nodes. A node
+    /// that left gracefully or was forgotten is not counted, except that a full <see cref="SiteShare.Majority"/> counts all seeds.
     /// </summary>
     public static SiteShare Share(ClusterSnapshot snapshot, ImmutableArray<string> seeds)
     {
@@ -60,7 +60,9 @@ internal enum SiteShare
     /// <summary>Exactly half, as for one node of a pair.</summary>
     Half,
 
-    /// <summary>A majority only without the seeds that have left. They may have started again behind a partition.</summary>
+    /// <summary>
+    /// A majority only if the seeds that have left are not counted. They may be running again on the other side of a partition.
+    /// </summary>
     MajorityOfRemaining,
 
     Majority,

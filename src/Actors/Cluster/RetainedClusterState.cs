@@ -22,7 +22,8 @@ public sealed class RetainedClusterState
     }
 
     /// <summary>
-    /// The actor system that adopted <see cref="Last"/>. A later one may join another cluster, and uses the plan only as a fallback.
+    /// The Akka UID of the actor system that adopted <see cref="Last"/>. A later actor system may join another cluster, so it uses that
+    /// plan only as a fallback.
     /// </summary>
     public long Incarnation
     {

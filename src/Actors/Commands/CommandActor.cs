@@ -49,7 +49,9 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 
     private enum Progress
     {
-        /// <summary>A leader of release 0.1 has to put the command into a plan.</summary>
+        /// <summary>
+        /// Not written yet. If the leader runs release 0.1, the command waits here until that leader has put it into a plan.
+        /// </summary>
         Unsent,
         Writing,
         Written,
@@ -87,7 +89,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         SendUnsent();
     }
 
-    // The earlier release repeats its request until a plan follows it, and expects no reply.
+    // A node of release 0.1 repeats its request until a plan reflects it, and expects no reply.
     private void ExecuteForLegacyNode(IntentCommand command)
     {
         if (_snapshot.View.IsLeader && command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
@@ -99,7 +101,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     /// </summary>
     private void SendUnsent()
     {
-        // The import of that release's last plan would undo a drain or pin that is written before it.
+        // Drains and pins wait until the last plan of release 0.1 has been imported, because the import would overwrite them.
         var isImportDue = LegacyIntent.NeedsImport(_intent.Current, _snapshot.Plan);
         foreach (var (id, pending) in _pending.Where(each => each.Value.Progress == Progress.Unsent).ToList())
         {

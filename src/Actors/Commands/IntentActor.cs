@@ -46,7 +46,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         Receive<ApplyReceived>(_ => OnApplyReceived());
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<UpdateSuccess>(success => _writes.OnShardConfirmed(success.Request as long?));
-        Receive<IUpdateResponse>(_ => { }); // The write times out below, and gossip delivers the shard later.
+        Receive<IUpdateResponse>(_ => { }); // On failure the write times out, and gossip delivers the shard later.
         Receive<ReplicationTimedOut>(timeout => _writes.OnReplicationTimedOut(timeout.Id));
         Receive<Saved>(OnSaved);
         Receive<RetrySave>(_ => Save(null));
@@ -67,7 +67,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
             _replicator.Tell(Dsl.Subscribe(key, Self));
         Replicate(Intent.Entries.Values);
 
-        // Reveals an unusable state folder before an operator relies on it.
+        // Saving at startup detects an unusable state folder before an operator's command depends on it.
         Save(null);
     }
 
@@ -80,7 +80,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         Save(write.Id);
     }
 
-    // Each change rebuilds the whole intent and all pools, and a command for a large backend changes every shard.
+    // Changes are batched: applying one rebuilds the whole intent and all pools, and a command for a large backend changes every shard.
     private void OnShardChanged(Changed changed)
     {
         _received[changed.Key.Id] = (IntentShard)changed.Data;
@@ -116,7 +116,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         var known = Replicas.Select(node => node.Incarnation).ToHashSet();
         _view = snapshot.View;
 
-        // Gossip would get there too, but a node that joins must know the drains before it plans.
+        // Writes the intent to a new member immediately instead of waiting for gossip, because it must know the drains before it plans.
         if (Replicas.Any(node => !known.Contains(node.Incarnation)))
             Replicate(Intent.Entries.Values);
 
@@ -176,7 +176,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
             _log.Info("Operator commands changed {0} more settings", changes.Count - MaxLoggedEntries);
     }
 
-    // Every node that had the losing value logs it. Its writer raises the event, unless that node is gone.
+    // Every node that had the discarded value logs the conflict. Only the node that wrote that value raises the event, unless it has left.
     private void ReportConflict(IntentEntry winner, IntentEntry loser)
     {
         var text = $"Conflicting commands for {winner.Key}: {Describe(loser)} from {loser.Node} was discarded, because"

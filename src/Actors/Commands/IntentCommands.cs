@@ -16,7 +16,7 @@ internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<Op
     /// <summary>Why the command is rejected, or null.</summary>
     public string? Refusal { get; init; }
 
-    /// <summary>True if the requested state holds already.</summary>
+    /// <summary>True if the requested state already applies.</summary>
     public bool IsRedundant { get; init; }
 
     /// <summary>For a drain or a pin: whether a plan follows the command. Otherwise null.</summary>

@@ -23,7 +23,8 @@ public sealed record NodeTimings
     public TimeSpan FallbackAfter { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// How long a node may be cut off from the majority and still win its addresses back. After that the successors have the clients.
+    /// How long a node may be cut off from the majority and still get its VIPs back. After that, the clients are on the nodes that took
+    /// over.
     /// </summary>
     public TimeSpan CutOffAfter { get; init; } = TimeSpan.FromSeconds(1);
 

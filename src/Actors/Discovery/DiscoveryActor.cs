@@ -22,7 +22,8 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     // An unchanged list is published and stored this often.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
 
-    // Containers usually keep running while their node restarts, so its list outlives it. Health checks cover the other case.
+    // A peer's list is kept this long, because containers usually keep running while their node restarts. Health checks detect the
+    // containers that have stopped.
     private static readonly TimeSpan PeerListLifetime = TimeSpan.FromHours(1);
 
     private readonly ServiceSettings _settings;
@@ -52,7 +53,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     {
         _context.Problems.Clear(FailedKind, backend => !_sources.ContainsKey(backend));
         ReportEmptyBackends(_settings);
-        // A reload discards the last messages of the previous actor.
+        // Notifies even without a change, because a reload may have discarded the previous actor's last notification.
         NotifyIf(_lists.Retain(IsWanted) || _sources.Count > 0);
         foreach (var backend in _sources.Keys)
             LookUp(backend);
@@ -122,7 +123,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
         }
     }
 
-    // Status finds failed backends through their servers, so it would miss these.
+    // The status summary detects a failed backend from the states of its servers, so it would miss a backend without any servers.
     private void ReportEmptyBackends(ServiceSettings settings)
     {
         var empty = settings.Backends.Where(backend => backend is { Discovery: not null, IsDiscoveryPending: false, Servers.IsEmpty: true })

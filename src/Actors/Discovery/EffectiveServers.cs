@@ -36,7 +36,7 @@ internal static class EffectiveServers
         }
     }
 
-    /// <summary>The backends that both settings have, and that differ in a way that is possible without a reload.</summary>
+    /// <summary>Returns the backends in both settings whose servers or discovery state differ. Such changes need no reload.</summary>
     public static IEnumerable<BackendSettings> Changed(ServiceSettings before, ServiceSettings after) =>
         from old in before.Backends
         join next in after.Backends on old.Name equals next.Name

@@ -114,7 +114,7 @@ internal static class ChangeEvents
     private static string? FirstOf(Plan plan, string vip) =>
         plan.Rankings.TryGetValue(vip, out var ranking) ? ranking.Nodes.FirstOrDefault() ?? "" : null;
 
-    // The cause itself keeps the terms of RFC 6527, because scripts read it.
+    // Describes the cause in plain words. The Cause property keeps the terms of RFC 6527, because scripts read it.
     private static string DescribeCause(VipMessages.VipStateChanged change) => change.Trigger switch
     {
         TransitionCause.MasterNoResponse => "no other node was advertising the address",

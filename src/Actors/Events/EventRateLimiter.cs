@@ -17,7 +17,8 @@ internal sealed class EventRateLimiter
 
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(5);
 
-    // Also the longest delay of a summary. An event that repeats forever takes 48 of the history's 2,000 entries a day.
+    // The time to refill one token, and the longest delay of a summary. An event that repeats forever thus takes 48 of the history's 2,000
+    // entries a day.
     private static readonly TimeSpan RefillInterval = TimeSpan.FromMinutes(30);
 
     private readonly Dictionary<(string Kind, string Subject), Bucket> _buckets = [];
@@ -86,7 +87,7 @@ internal sealed class EventRateLimiter
 
     private sealed class Bucket
     {
-        /// <summary>When all tokens are back.</summary>
+        /// <summary>The time at which the bucket is full again.</summary>
         public TimeSpan FullAt { get; private set; }
 
         /// <summary>The texts seen so far, without their digits.</summary>

@@ -16,7 +16,7 @@ internal sealed class NotifyActor : ReceiveActor
 {
     private const string ProblemKind = "notify";
 
-    // The program may not run again for months.
+    // The problem expires automatically, because the next run of the program, which could clear it, may be months away.
     private static readonly TimeSpan ProblemLifetime = TimeSpan.FromHours(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -43,7 +43,8 @@ internal sealed class NotifyActor : ReceiveActor
     private void OnProgramExited(NotifyOutcome outcome)
     {
         var (subject, key, end) = outcome;
-        // The program of the next state supersedes a failed one. The general program runs in addition, so it must not hide that failure.
+        // The programs for specific states share one problem, so a later success clears an earlier failure. The general "notify" program
+        // runs in addition to them and has its own problem, so that its success does not hide their failure.
         var program = key == "notify" ? $"{subject} {key}" : subject;
         if (end.Ok)
         {

@@ -24,7 +24,7 @@ internal sealed class DeltaSelector<T>(Func<T, string> nameOf, Func<T, T, bool> 
         {
             var isSame = _sent.TryGetValue(nameOf(entry), out var sent) && isUnchanged(sent.Entry, entry);
             (isSame ? old : next).Add(entry);
-            // The next report probably has this same instance, which then needs no comparison server by server.
+            // Stores the current instance. The next report probably contains the same one, which avoids a comparison server by server.
             if (isSame)
                 _sent[nameOf(entry)] = (entry, sent.Report);
         }

@@ -119,7 +119,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
 
     private void OnNodeReport(ClusterMessages.NodeReport report)
     {
-        // An unchanged report is published with the next round.
+        // A report without changes does not trigger a snapshot now; the next periodic snapshot includes it.
         var hasChanged = !_snapshot.Reports.TryGetValue(report.Node, out var before)
             || _snapshot.Stale.Contains(report.Node)
             || !report.IsEquivalentTo(before);

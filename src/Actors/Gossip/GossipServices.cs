@@ -3,5 +3,5 @@ using HaActors.Actors.Intent;
 
 namespace HaActors.Actors.Gossip;
 
-/// <summary>What the gossip actor depends on.</summary>
+/// <summary>The dependencies of the gossip actor.</summary>
 public sealed record GossipServices(RetainedClusterState Memory, IntentMemory Intent, ReportSources Sources, TimeProvider Time);

@@ -109,7 +109,7 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
     private void Deliver(Child child, ChildSpec.Subscription subscription, object message) =>
         child.Ref?.Tell(subscription.Convert?.Invoke(message) ?? message, subscription.KeepsSender ? context.Sender : context.Self);
 
-    // A route without a subscription is the child's trigger.
+    // Returns the children that a message type is routed to. A null subscription means that the message starts the child.
     private (Child Child, ChildSpec.Subscription? Subscription)[] RoutesOf(Type type)
     {
         if (_routes.TryGetValue(type, out var known))

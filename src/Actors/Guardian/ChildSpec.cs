@@ -49,7 +49,8 @@ internal sealed class ChildSpec(string name, Lifetime lifetime, Func<ServiceSett
     public ChildSpec Handles<T>() => Add(new Subscription(typeof(T), KeepsSender: true, null));
 
     /// <summary>
-    /// A fault restarts all children, because others hold state that only this child can correct. By default it restarts alone.
+    /// Makes a fault of this child restart all children, because they hold state that only this child can correct. By default, only the
+    /// failed child restarts.
     /// </summary>
     public ChildSpec Critical()
     {

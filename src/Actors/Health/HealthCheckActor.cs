@@ -51,7 +51,7 @@ internal sealed class HealthCheckActor : ReceiveActor
             StartAll();
     }
 
-    // CheckAll is sent only once.
+    // Starts all checks after a restart, because the supervisor does not send CheckAll again.
     protected override void PostRestart(Exception reason) => StartAll();
 
     protected override void PostStop()
@@ -82,7 +82,7 @@ internal sealed class HealthCheckActor : ReceiveActor
 
     private void OnReport(ServerCheck.ProbeReport message)
     {
-        // The planner needs to know whether this node can serve the backend at all.
+        // If the sampled server is not up, check all servers now: the planner must know whether this node can serve the backend at all.
         if (_first is { IsSample: true } && message.Report.State != HealthState.Up)
             StartAll();
         _checks.GetValueOrDefault(message.Server)?.OnReport(message);

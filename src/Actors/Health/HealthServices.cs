@@ -3,5 +3,5 @@ using HaActors.Net.Health.Schedule;
 
 namespace HaActors.Actors.Health;
 
-/// <summary>What the actors that run health checks and agents depend on.</summary>
+/// <summary>The dependencies of the health check and agent actors.</summary>
 public sealed record HealthServices(IProbeFactory Probes, ICheckScheduler Checks, HealthStateStore HealthStates, TimeProvider Time);

@@ -176,7 +176,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     {
         if (Timers.IsTimerActive(nameof(CheckAll)))
         {
-            // Peer results are deferred too, because processing them costs as much.
+            // Until all VIPs have owners, peer results are deferred like local checks, because processing them costs as much.
             if (snapshot.Owners().Count + snapshot.ExternalMasters().Count < _settings.Vips.Length)
                 return;
             CheckAll();

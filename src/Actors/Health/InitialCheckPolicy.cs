@@ -8,10 +8,10 @@ namespace HaActors.Actors.Health;
 /// </summary>
 internal static class InitialCheckPolicy
 {
-    // About a screen of lines.
+    // About one terminal screen, at one line per server.
     private const int MaxListedServers = 20;
 
-    // This many first results take a node about 0.1 s.
+    // A node needs about 0.1 s to process this many first check results.
     private const int MaxChecksBeforeVips = 1000;
 
     /// <summary>

@@ -4,8 +4,8 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// Tracks since when each server of a backend has been up, draining or down; for display only. A check supplies its own time. This class
-/// times the states that override it: an agent's, or an unresolved name.
+/// Tracks since when each server of a backend has been up, draining or down; for display only. A health check supplies its own timestamp.
+/// This class records the time of states that override the check: a state set by an agent, or an unresolved host name.
 /// </summary>
 internal sealed class ServerTimes(BackendSettings backend, HealthStateStore memory, TimeProvider time)
 {

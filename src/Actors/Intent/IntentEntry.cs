@@ -18,7 +18,7 @@ public sealed record IntentEntry(string Kind, string Subject, string Value, long
 {
     private const int MaxTextLength = 300;
 
-    // More than a cluster has nodes, unless names change often. The oldest writers are dropped.
+    // Exceeds the number of nodes in a cluster, unless node names change often. Above this limit the oldest writers are dropped.
     private const int MaxSeen = 16;
 
     [JsonIgnore]

@@ -11,7 +11,7 @@ public sealed class IntentMemory
         set => (_current, Overrides.Last) = (value, value.Overrides);
     }
 
-    /// <summary>The part that the traffic actors read.</summary>
+    /// <summary>The server and frontend overrides, which the traffic actors read.</summary>
     public OverrideMemory Overrides { get; } = new();
 
     /// <summary>Null if the node has no state folder.</summary>

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Intent;
 internal sealed record IntentShard(ImmutableSortedDictionary<IntentKey, IntentEntry> Entries)
     : IReplicatedData<IntentShard>, IClusterMessage
 {
-    /// <summary>Part of the wire format.</summary>
+    /// <summary>The number of shards. Part of the wire format.</summary>
     private const int Count = 64;
 
     public static readonly IntentShard Empty = new(ImmutableSortedDictionary<IntentKey, IntentEntry>.Empty);

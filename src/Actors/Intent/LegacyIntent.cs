@@ -20,8 +20,8 @@ internal static class LegacyIntent
             || plan.Stamp.IsLaterThan(new PlanStamp(originNumber, epochNumber, leader)));
 
     /// <summary>
-    /// The entries that give the intent the plan's drains and pins. The first plan of a series removes nothing: a node that started alone
-    /// may have made it, without knowing any command.
+    /// Returns the entries that import the plan's drains and pins into the intent. The first plan imported from an origin only adds
+    /// entries: a node that started alone, without knowing any command, may have made it.
     /// </summary>
     public static ImmutableArray<IntentEntry> FromPlan(OperatorIntent intent, Plan plan, DateTimeOffset now, string node)
     {
@@ -37,7 +37,7 @@ internal static class LegacyIntent
         return [.. Changes(intent, drains.Concat(pins).Append(marker), now.ToUnixTimeMilliseconds(), node)];
     }
 
-    /// <summary>The entries for the records that are later than the intent.</summary>
+    /// <summary>Converts the override records that are newer than the intent to intent entries.</summary>
     public static ImmutableArray<IntentEntry> FromOverrides(OperatorIntent intent, IEnumerable<TrafficOverride> records) =>
     [
         .. from record in records

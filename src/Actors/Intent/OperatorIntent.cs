@@ -11,7 +11,7 @@ namespace HaActors.Actors.Intent;
 /// </summary>
 public sealed class OperatorIntent : INodeMessage
 {
-    /// <summary>The value of a drain.</summary>
+    /// <summary>The value of a drain key while the node is drained.</summary>
     public const string Drained = "drained";
 
     /// <summary>
@@ -39,7 +39,7 @@ public sealed class OperatorIntent : INodeMessage
 
     public ImmutableSortedSet<string> Drains { get; }
 
-    /// <summary>Node by VIP.</summary>
+    /// <summary>The pinned node, by VIP name.</summary>
     public ImmutableSortedDictionary<string, string> Pins { get; }
 
     public ImmutableArray<Absence> Forgotten { get; }

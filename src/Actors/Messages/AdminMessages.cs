@@ -43,7 +43,7 @@ public static class AdminMessages
     /// <summary>The reply to every operator command: accepted, or rejected with the reason.</summary>
     public sealed record ChangeResult(bool Accepted, string Text) : INodeMessage
     {
-        /// <summary>True if the requested state held already, whether or not the command was accepted.</summary>
+        /// <summary>True if the requested state already applied, whether or not the command was accepted.</summary>
         public bool IsRedundant { get; init; }
     }
 

@@ -77,7 +77,9 @@ public static class ClusterMessages
         /// <summary>Identifies its <see cref="Catalog"/>.</summary>
         public string? CatalogHash { get; init; }
 
-        /// <summary>Null: as far as the node knows, all nodes have the same.</summary>
+        /// <summary>
+        /// The node's VIPs and what it serves on them. Null if, as far as the node knows, all nodes have the same catalog.
+        /// </summary>
         public ServiceCatalog? Catalog { get; init; }
 
         /// <summary>The stamp of the node's latest plan.</summary>

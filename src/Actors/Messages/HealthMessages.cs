@@ -8,7 +8,7 @@ namespace HaActors.Actors.Messages;
 /// <summary>Server health messages, from the health actors to the traffic actors and the node report.</summary>
 public static class HealthMessages
 {
-    /// <summary>A check result has changed. Also sent periodically with a fresh duration.</summary>
+    /// <summary>A check result has changed. Also sent periodically to update the probe duration.</summary>
     /// <param name="Since">When the state last changed, by this node's clock; for display only.</param>
     public sealed record ServerChecked(
         string Backend, string Server, HealthState State, ProbeResult Last, DateTimeOffset Since) : IBackendMessage
@@ -16,7 +16,7 @@ public static class HealthMessages
         /// <summary>How many probes of this node failed while the server was up.</summary>
         public long Failed { get; init; }
 
-        /// <summary>The other servers of its backend are not probed yet, as the node has just started.</summary>
+        /// <summary>True if this is the only server of its backend that is probed so far, because the node has just started.</summary>
         public bool IsSample { get; init; }
     }
 

@@ -44,7 +44,7 @@ public static class TrafficMessages
     /// <param name="BytesIn">Bytes from clients since startup.</param>
     public sealed record NodeTraffic(long Sessions, long BytesIn, long BytesOut) : INodeMessage;
 
-    /// <summary>The newest report of every node on every backend, its own included.</summary>
+    /// <summary>The latest traffic report of each node, including this one, for each backend.</summary>
     /// <param name="Before">See <c>ClusterTrafficTotals.Before</c>.</param>
     public sealed record ClusterTraffic(
         ImmutableArray<ClusterMessages.TrafficReport> Reports,

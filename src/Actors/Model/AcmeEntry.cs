@@ -39,7 +39,7 @@ public sealed record AcmeCertificate(string Id, PemPair Pem, DateTimeOffset NotB
 /// <param name="Challenges">The challenges that all nodes must respond to.</param>
 public sealed record AcmeRenewal(string Id, long Replaces, ImmutableArray<Challenge> Challenges) : AcmeEntry(Id)
 {
-    /// <summary>The author is working on the order.</summary>
+    /// <summary>True while the node that wrote this entry is working on the order.</summary>
     public bool IsOrdering { get; init; }
 
     /// <summary>Null if no order is open.</summary>

@@ -1,8 +1,8 @@
 namespace HaActors.Actors.Model;
 
 /// <summary>
-/// Orders plans, the same way on every node: by the start of their series, then by epoch, then by the leader's address. A node brings no
-/// plan into a cluster that it joins, so a later series means that a leader of this cluster began without a plan.
+/// Orders plans, the same way on every node: by origin (the time of the first plan in the series), then by epoch, then by the leader's
+/// address. A joining node brings no plan with it, so a later origin means that a leader of this cluster started without a plan.
 /// </summary>
 /// <param name="Origin"><see cref="Plan.Origin"/>.</param>
 /// <param name="Epoch">0: no plan.</param>

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Model;
 /// <param name="Node">The originating node.</param>
 public sealed record TrafficOverride(string Backend, string Name, string State, int Weight, long Stamp, string Node)
 {
-    /// <summary>For <see cref="Weight"/>.</summary>
+    /// <summary>The value of <see cref="Weight"/> that selects the configured weight.</summary>
     public const int AsConfigured = -1;
 
     /// <summary>The <see cref="State"/> of a server that is disabled in the configuration and has only a weight override.</summary>

@@ -18,7 +18,7 @@ internal sealed class ConfigComparison
     // A configuration has at most 4 MB.
     private const int MaxKeys = 500_000;
 
-    // "ha.frontends.www": an entry that one side lacks is named as a whole.
+    // The number of path elements in an entry such as "ha.frontends.www". An entry that one side lacks is reported once, not key by key.
     private const int EntryDepth = 3;
 
     private readonly Dictionary<string, Download> _downloads = [];

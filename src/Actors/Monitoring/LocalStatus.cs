@@ -59,7 +59,7 @@ public sealed record LocalStatus(
             [.. wire.Peers.Where(peer => peer.Reception == reception).Select(peer => peer.Addresses[0])];
     }
 
-    // A joining node always sends its catalog, so that the first plan that includes it is correct.
+    // Whether a peer's catalog may differ. Always true for a joining node, so that it sends its catalog before the first plan includes it.
     private static bool MayDiffer(string self, string hash, ClusterSnapshot snapshot) =>
         !snapshot.View.SelfIsUp
         || snapshot.View.Nodes.Values.Any(node => node.Name != self && node.Reachable && !snapshot.HasReported(node))

@@ -39,7 +39,7 @@ internal static class NetworkProblems
                    + "and that they have the same cluster key.");
     }
 
-    // Without peers on the wire or in the cluster, this node may be one of several owners of everything.
+    // Reports that this node is not a cluster member. Without heartbeats or cluster peers, it may own VIPs that other nodes own too.
     private static IEnumerable<StatusMessages.ProblemRow> Outside(Observation observation, TimeSpan timeOutside)
     {
         var isCutOff = observation.Wire.Peers.Any(peer => peer.IsSilent && observation.NameOf(peer) is not null);
@@ -76,7 +76,7 @@ internal static class NetworkProblems
         where node is not null && IsExpectedToSend(node, address, observation)
         select (node, report.Node);
 
-    // A node stops its heartbeats when it takes part in no election. One of an earlier version does not report that.
+    // A node sends no heartbeats while it takes part in no election. An earlier version does not report this, so the plan is used instead.
     private static bool IsExpectedToSend(string node, string address, Observation observation) =>
         observation.Snapshot.View.Nodes.ContainsKey(node) && !observation.Snapshot.IsStopping(node)
         && (observation.Snapshot.Reports.GetValueOrDefault(node)?.Observed?.Addresses.Contains(address)

@@ -5,7 +5,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
 
-/// <summary>Combines a node's current information from the cluster port with its observations on the wire.</summary>
+/// <summary>Combines what a node knows from the cluster protocol with the heartbeats and adverts that it sees on the network.</summary>
 internal sealed record Observation(ServiceSettings Settings, ClusterSnapshot Snapshot, WireView Wire, TimeProvider Time)
 {
     public string Self => Settings.Node.Name;
@@ -22,7 +22,8 @@ internal sealed record Observation(ServiceSettings Settings, ClusterSnapshot Sna
         ?? Snapshot.Absent.Entries.Values.FirstOrDefault(absent => HostText.IsOn(absent.Address, address))?.Node;
 
     /// <summary>
-    /// The name of a peer, or its address if it is only known as a seed. Null: it may belong to another cluster of the same name.
+    /// Returns the name of a peer, or its address if it is only known as a seed. Null if the peer is unknown; it may then belong to another
+    /// cluster of the same name.
     /// </summary>
     public string? NameOf(WirePeer peer) => peer.Addresses.Select(NodeAt).FirstOrDefault(name => name is not null)
         ?? peer.Addresses.FirstOrDefault(address => Settings.Seeds.Any(seed => HostText.IsOn(seed, address)));

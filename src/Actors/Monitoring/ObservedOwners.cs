@@ -10,10 +10,12 @@ namespace HaActors.Actors.Monitoring;
 /// <summary>Completes the VIP table with information that the reports alone do not provide.</summary>
 internal static class ObservedOwners
 {
-    // The first advertisement of a node may arrive before its first heartbeat.
+    // The delay before an unknown sender counts as an external router: a node's first advert may arrive before its first heartbeat.
     private static readonly TimeSpan ForeignAfter = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Adds the VIPs that only other nodes have, and the owners that are only known from the wire.</summary>
+    /// <summary>
+    /// Adds the VIPs that only other nodes have, and the owners that are known only from their adverts or their last reports.
+    /// </summary>
     public static ImmutableArray<AdminMessages.VipRow> Complete(ImmutableArray<AdminMessages.VipRow> rows, Observation observation)
     {
         var others = CatalogComparison.Of(observation.Snapshot).Vips.ExceptBy(rows.Select(row => row.Name), vip => vip.Name)
@@ -41,7 +43,7 @@ internal static class ObservedOwners
         if (observation.Wire.Owners.TryGetValue(row.Name, out var owner) && observation.SenderAt(owner.Address) is { } node)
             return row with { Owner = node, Cause = "known from its advertisements" };
 
-        // This node takes no part in the VIP's election, so the best evidence is the last report of a node that is still alive.
+        // If this node takes no part in the VIP's election, it uses the last report of a node that still sends heartbeats.
         var last = observation.Snapshot.Reports.Values.Concat(observation.Snapshot.LastReports.Values)
             .FirstOrDefault(report => !observation.Snapshot.HasCurrentReport(report.Node)
             && report.Owned.Any(owned => owned.Vip == row.Name) && observation.PeersOf(report.Node).Any(peer => !peer.IsSilent));

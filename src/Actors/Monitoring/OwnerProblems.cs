@@ -12,7 +12,7 @@ internal static class OwnerProblems
     public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation) =>
         Foreign(observation).Concat(Incomplete(observation)).Concat(WithoutServers(observation)).Concat(Idle(observation));
 
-    // Only a warning: during a migration the other router may serve the clients well.
+    // Finds VIPs owned by an external router. Only a warning, because during a migration that router may serve the clients correctly.
     private static IEnumerable<StatusMessages.ProblemRow> Foreign(Observation observation)
     {
         var reported = observation.Snapshot.ExternalMasters();
@@ -47,7 +47,7 @@ internal static class OwnerProblems
                    $"lacks {owned.Key.Gap.Text}, which other nodes have. Give all nodes the same configuration.");
     }
 
-    // A backend that no node can use is reported from the table of servers.
+    // Finds owners that cannot use a backend that another node can. A backend that no node can use is reported from the server table.
     private static IEnumerable<StatusMessages.ProblemRow> WithoutServers(Observation observation)
     {
         var (health, nodes) = (observation.Snapshot.Health, observation.CurrentReports.Select(report => report.Node).ToList());

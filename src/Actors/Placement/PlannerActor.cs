@@ -95,7 +95,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         var trigger = TriggerOf(snapshot);
         if (snapshot.Plan.Epoch > 0 && !PlanConstraints.Of(snapshot.Intent).AreFollowedBy(snapshot.Plan))
         {
-            // An operator is waiting.
+            // The plan does not yet reflect a drain or pin. An operator is waiting for it, so the hold-down is skipped.
             MakePlan();
         }
         else if (trigger == _plannedTrigger && _result.Stamp == snapshot.Plan.Stamp)

@@ -19,7 +19,7 @@ internal sealed class PlannerState
         _nodeByName = Enumerable.Range(0, Nodes.Length).ToDictionary(i => Nodes[i].Name);
         _groupByName = input.Vips.Select(vip => vip.Apart).OfType<string>().Distinct().Order(StringComparer.Ordinal)
             .Select((group, i) => (group, i)).ToDictionary(pair => pair.group, pair => pair.i);
-        // A node of weight 0 competes only against its like.
+        // Weight 0 can count as 1 here, because such a node is only ever compared with other nodes of weight 0.
         Weights = [.. Nodes.Select(node => Math.Max(1, node.Weight))];
         Loads = new long[Nodes.Length];
         GroupCounts = [.. _groupByName.Select(_ => new int[Nodes.Length])];
@@ -57,7 +57,10 @@ internal sealed class PlannerState
         return placement.PinCanServe ? [placement.Pin] : fittest;
     }
 
-    /// <summary>The placed ranks, then the other eligible nodes by fitness and in name order, rotated by VIP.</summary>
+    /// <summary>
+    /// Returns the VIP's ranking: the nodes ranked so far, then the other eligible nodes by fitness and name. The name order is rotated for
+    /// each VIP.
+    /// </summary>
     public VipRanking RankingOf(VipPlacement placement)
     {
         if (placement.Owner < 0)
@@ -83,7 +86,7 @@ internal sealed class PlannerState
         };
     }
 
-    // With a second cluster node, either that node is the better owner or there is none.
+    // True if the only member is unfit to own the VIP. With a second member, either that node is the better owner or no node is.
     private bool IsSpared(VipPlacement placement) =>
         _input.IsAlone
         && !placement.Vip.AddressOwner
@@ -126,7 +129,7 @@ internal sealed class PlannerState
         var holder = _input.Owners.TryGetValue(vip.Name, out var owner) ? IndexOf(owner) : lastFirst;
         if (holder >= 0 && fitness[holder] == Fitness.Flapping)
         {
-            // A flapping node keeps the VIPs that it serves. Only giving it more would be a risk.
+            // A flapping node keeps the VIPs that it already serves. It is only prevented from getting more.
             fitness = [.. fitness];
             fitness[holder] = Fitness.Good;
         }

@@ -122,7 +122,7 @@ internal static class PlanningPolicy
         var present = nodes.Where(node => node.Reachable && !node.Stopping).Select(node => node.Name).ToHashSet();
         var planned = snapshot.Plan.Rankings
             .Where(pair => pair.Value.Nodes is [var first, ..] && present.Contains(first))
-            // The plan moves nothing from an owner that was away when it was made.
+            // A plan does not move a VIP away from an owner that was not a member when the plan was made.
             .Where(pair => !snapshot.Owners().TryGetValue(pair.Key, out var owner) || snapshot.Plan.Includes(owner))
             .Select(pair => KeyValuePair.Create(pair.Key, pair.Value.Nodes[0]));
         return snapshot.Owners().SetItems(planned);
@@ -145,7 +145,7 @@ internal static class PlanningPolicy
         + $"|{input.CatalogHashes}|{string.Join(';', input.Nodes.Select(node =>
             string.Join('+', node.MissingVips.Union(node.Gaps.Keys).Order(StringComparer.Ordinal))))}"
         + $"|{string.Join(',', input.Drains)}|{string.Join(',', input.Pins)}"
-        // Without preemption the plan has to follow the owner, because the owner never follows the plan.
+        // Without preemption a VIP stays with its current owner, so a change of owner requires a new plan.
         + $"|{string.Join(',', input.Vips.Where(vip => !vip.Preempt).Select(vip => input.Owners.GetValueOrDefault(vip.Name)))}"
         // A node that is alone plans only the VIPs that it owns.
         + (input.IsAlone ? $"|{string.Join(',', input.Owners.Keys.Concat(input.ExternalMasters.Keys).Order(StringComparer.Ordinal))}" : "");

@@ -14,7 +14,7 @@ internal static class WhatIf
     /// <param name="change">lose, drain, join, or empty for no change.</param>
     public static AdminMessages.WhatIfTable Simulate(string change, string node, PlannerInput input)
     {
-        // A query concerns present nodes, not the former members that a sole member remembers.
+        // Simulates only the nodes that are present. The input of a sole member also contains the former members.
         if (input.IsAlone && change.Length > 0)
             input = input with { Nodes = [.. input.Nodes.Where(candidate => candidate.Reachable)], IsAlone = false };
 

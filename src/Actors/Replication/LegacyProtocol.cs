@@ -50,7 +50,7 @@ internal static class LegacyProtocol
             ClusterMessages.StickPiece piece => new LegacyInput<StickEntry>(
                 [.. piece.Batches.SelectMany(FromBatch)],
                 piece.NextPlace < 0 ? null : new ClusterMessages.AskStick(piece.Attempt, piece.NextBackend, piece.NextPlace)),
-            // The old node receives a full copy without asking, so its request only has to end.
+            // A node of release 0.1 receives a full copy without asking, so its request is answered with an empty last page.
             ClusterMessages.AskStick ask => new LegacyInput<StickEntry>([], new ClusterMessages.StickPiece(ask.Attempt, [], "", -1)),
             _ => null,
         })

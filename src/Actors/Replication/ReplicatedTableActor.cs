@@ -23,7 +23,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
     private static readonly TimeSpan RetransmitTick = TimeSpan.FromMilliseconds(500);
 
-    // A problem lasts this long after its bound was last reached, and is logged at most once in this time.
+    // The problem is shown for this long after a limit was last reached, and is logged at most once in this time.
     private static readonly TimeSpan BoundLifetime = TimeSpan.FromMinutes(1);
 
     private readonly string _table;
@@ -40,7 +40,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         (_table, _context) = (table, context);
         _replicator = new Replicator(Random.Shared.NextInt64(1, 1L << 62), () => Encode(ReadAll()), context.Settings.MaxBacklogBytes);
 
-        // A reload may have raised the bound. If not, it is reported again.
+        // Clears earlier limit problems, because a reload may have raised the limit. If not, the problem is reported again.
         context.Problems.Clear(ProblemKind, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
 
         Receive<ClusterSnapshot>(snapshot =>
@@ -102,7 +102,9 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         Flush();
     }
 
-    /// <summary>Reports in the status, the log and the events that a bound was reached. Call it again while that lasts.</summary>
+    /// <summary>
+    /// Reports in the status, the log and the events that a size limit was reached. Call it repeatedly while the condition lasts.
+    /// </summary>
     /// <param name="subject">The name of the node, frontend or backend concerned.</param>
     protected void ReportBound(string subject, string text)
     {

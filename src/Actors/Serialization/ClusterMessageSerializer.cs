@@ -33,7 +33,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     // compressed. Smaller ones are not, so that nodes of an earlier version can read them.
     private const int MaxUncompressedBytes = 100_000;
 
-    // The range of ha.node.weight.
+    // The maximum of ha.node.weight.
     private const int MaxWeight = 1000;
 
     private const string NodeReport = "NR1";
@@ -205,7 +205,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         return plain.Length > MaxUncompressedBytes ? new Body(BrotliCodec.Compress(plain), true) : new Body(plain, false);
     });
 
-    // The replicator cannot handle any other type.
+    // Returns an empty shard instead of Unreadable, because Akka's replicator cannot handle any other type.
     private Intent.IntentShard RejectShard(string manifest)
     {
         Reject(manifest, "a field is missing or out of range");

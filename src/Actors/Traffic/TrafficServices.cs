@@ -7,7 +7,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Traffic;
 
-/// <summary>What the actors of frontends and backends depend on.</summary>
+/// <summary>The dependencies of the frontend and backend actors.</summary>
 public sealed record TrafficServices(
     IDataPlane DataPlane,
     IHostNames Names,

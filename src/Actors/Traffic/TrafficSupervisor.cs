@@ -23,7 +23,6 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     // Polls faster while draining, to notice the end of the last session quickly.
     private static readonly TimeSpan DrainReadInterval = TimeSpan.FromMilliseconds(100);
 
-    // Enough for a terminal. With more sessions, the operator narrows the filter.
     // Unchanged counters are sent only on every tenth poll. The repeat lets a restarted actor catch up.
     private const int PollsPerResend = 10;
 

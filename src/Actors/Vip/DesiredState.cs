@@ -44,7 +44,8 @@ public sealed record DesiredState
 
     private bool HasYielded { get; init; }
 
-    // Just after a failover, a better-ranked successor that was late, or the owner that was only briefly silent, must still win.
+    // True just after a failover. The priority stays low, so that a better-ranked successor that was late, or an owner that was only
+    // briefly silent, can still win the VIP.
     private bool IsElectionOpen { get; init; }
 
     // True once the node has been Master with its current preference. If it loses the VIP after that, it gets no second forced takeover.
@@ -64,7 +65,7 @@ public sealed record DesiredState
             HasBeenMaster = State == VipState.Master,
         }).Recompute();
 
-    /// <summary>The machine has entered a state.</summary>
+    /// <summary>Handles a transition of the VIP's state machine.</summary>
     /// <param name="isDelayed">Whether <c>preempt-delay</c> runs from now on.</param>
     /// <param name="isFailover">True if this node has just replaced a failed owner. <see cref="ElectionClosed"/> must follow.</param>
     public DesiredState OnStateEntered(VipState state, bool isDelayed, bool isFailover = false)
@@ -114,7 +115,7 @@ public sealed record DesiredState
     /// <summary>Releases the VIP permanently. Later preferences are ignored.</summary>
     public DesiredState OnReleased(string cause) => this with { IsReleased = true, Command = new VipCommand(null, cause) };
 
-    // A finished preparation was made with one particular owner. Without preemption it may also have expired long ago.
+    // A finished preparation is valid only for the owner that it was made with. Without preemption it may also have expired long ago.
     private bool IsOutdatedBy(VipMessages.SetPreference next) =>
         Preparation != Preparation.Requested && (next.Owner, next.IsRelief) != (Preference?.Owner, Preference?.IsRelief);
 
@@ -133,7 +134,7 @@ public sealed record DesiredState
             _ => preference.Priority,
         };
 
-        // The flag has no effect on a Master, so it is kept to avoid an engine update.
+        // IsRelief has no effect on a Master, so a Master keeps the previous value to avoid an engine update.
         var isRelief = isMaster ? Command?.IsRelief == true : preference.IsRelief && !isUnprepared && !HasBeenMaster;
 
         // A prepared move must happen soon. So the node does not prepare before the state machine runs (start-up delay, no link, failed

@@ -5,7 +5,7 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Vip;
 
-/// <summary>What decides how firmly this node holds one VIP.</summary>
+/// <summary>The inputs that determine the priority with which this node defends a VIP that it owns.</summary>
 /// <param name="MaxPriority">
 /// An <see cref="OwnerPriority"/>. Decides which side of a partition keeps the VIP when the partition heals.
 /// </param>
@@ -17,10 +17,12 @@ internal readonly record struct OwnerCondition(byte MaxPriority, bool IsHealthy)
     /// <summary>Another node sends heartbeats, whether or not it is a member.</summary>
     public bool HasLivePeer { get; init; }
 
-    /// <summary>This node has clients, and a failed node may return from a partition as a second owner.</summary>
+    /// <summary>True if this node has clients and a failed peer may return from a partition as a second owner.</summary>
     public bool HasClientsOfLostPeer { get; init; }
 
-    /// <summary>A track with a weight may keep the priority of the first node, which is reachable, below that of any owner.</summary>
+    /// <summary>
+    /// True if the first-ranked node is reachable, but a weighted track may keep its priority too low to take the VIP from an owner.
+    /// </summary>
     public bool HasWeightedSuccessor { get; init; }
 }
 
@@ -29,7 +31,8 @@ internal static class OwnerProtection
 {
     public static VipMessages.SetPreference ForPlan(VipMessages.SetPreference planned, VipRanking ranking, OwnerCondition condition)
     {
-        // The low priority is meant for third-party routers. One of our own nodes would take the VIP without a handover.
+        // The low priority of an unfit sole node is meant for third-party routers. One of our own nodes would use it to take the VIP
+        // without a handover.
         if (ranking.IsSpared && planned.Priority is not null)
         {
             var isProtected = condition.IsHealthy && (condition.HasLivePeer || condition.HasClientsOfLostPeer);

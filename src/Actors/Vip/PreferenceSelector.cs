@@ -23,7 +23,7 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
 
     public PeerLiveness Peers { get; set; } = PeerLiveness.Unknown;
 
-    // Where the majority does not decide, the side with the clients has the connections to lose.
+    // If neither side of a partition has a clear majority, the side with clients wins, because it has connections to lose.
     private byte MaxOwnerPriority => (_share, memory.Clients.HasClients) switch
     {
         (_, var hasClients) when memory.IsCutOff => hasClients ? OwnerPriority.Uncertain : OwnerPriority.Isolated,
@@ -82,7 +82,7 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
         if (snapshot.Owners().GetValueOrDefault(vip.Name) is not { } owner || owner == _self)
             return first with { Owner = _foreign.GetValueOrDefault(vip.Name)?.Address };
 
-        // The plan was made while the owner was away. The next one starts from what that node serves.
+        // If the owner was not a member when the plan was made, wait for the next plan, which takes that node's VIPs into account.
         return snapshot.Plan.Includes(owner)
             ? first with { Owner = owner }
             : first with { MustWait = true, Cause = $"{first.Cause}; waits for a plan that includes the owner {owner}" };

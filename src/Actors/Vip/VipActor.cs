@@ -22,10 +22,10 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
     private const int FirstRetryDivisor = 16;
     private const int MaxRetryDoublings = 5;
 
-    // An agreed move takes up to this many advertisement intervals. The preparation itself lasts one interval longer.
+    // An agreed move takes up to this many advert intervals, which are added to the handover timeout.
     private const int AdvertsPerMove = 3;
 
-    // An owner that is cut off or stalled for a second lowers its priority. Until then its successor must stay below it.
+    // An owner that is cut off or stalled for a second lowers its priority. Until then, the successor's priority must stay below it.
     private static readonly TimeSpan ElectionTime = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -134,7 +134,7 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
         if (_state == step.To)
             return;
 
-        // The first step after a reload only reports the current state.
+        // The first transition after a reload only reports the current state, so it is not a failover.
         var isFailover = _state == VipState.Backup && step.To == VipState.Master && step.Trigger != TransitionCause.Preempted;
         if (isFailover)
             Timers.StartSingleTimer(nameof(ElectionOver), ElectionOver.Instance, ElectionTime);
@@ -146,7 +146,7 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
     /// <returns>Whether a delay is running.</returns>
     private bool StartPreemptDelay(VipTransition step)
     {
-        // After a reload or a rejoin, this node may have returned before this actor started.
+        // The delay runs from this node's return to the election. After a reload or a rejoin, that may be before this actor started.
         var left = step.IsReturn ? _vip.PreemptDelay - _time.GetElapsedTime(step.Timestamp) : TimeSpan.Zero;
         if (left <= TimeSpan.Zero)
         {

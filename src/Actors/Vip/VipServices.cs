@@ -6,7 +6,7 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Vip;
 
-/// <summary>What the VIP supervisor depends on, and what it passes to its handover and spread actors.</summary>
+/// <summary>The dependencies of the VIP supervisor, including those of its handover and spread actors.</summary>
 public sealed record VipServices(
     IRedundancyEngine Redundancy,
     RetainedClusterState Memory,

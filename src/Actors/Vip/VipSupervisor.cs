@@ -48,7 +48,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private int _expectedPeers = -1;
     private IDisposable? _subscription;
     private IDisposable? _peerWatch;
-    private bool _hasInitialStates;      // the states from before this actor started
+    private bool _hasInitialStates;      // the VIP states from before this actor started have arrived
     private IActorRef? _releaseRequester;
     private string _releaseCause = "";
     private bool _isReleased;
@@ -134,7 +134,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private void OnTransition(VipMessages.VipTransitioned stepped)
     {
-        // A VIP that was removed from the configuration is being closed.
+        // Ignores a VIP that was removed from the configuration and is being closed.
         var step = stepped.Transition;
         if (!_vips.TryGetValue(step.Vip, out var vip))
             return;
@@ -182,7 +182,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // Nodes of the released version outside the cluster send no heartbeats.
+        // Nodes of an earlier release that run outside the cluster send no heartbeats, so the number of peers to expect is unknown.
         var others = _services.Outside.ArePresent
             ? int.MaxValue
             : snapshot.View.Nodes.Values.Count(node => !node.Address.Equals(snapshot.View.Self));
@@ -195,7 +195,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         _succession.Update(snapshot);
         _handover.Tell(snapshot);
         _spread.Tell(snapshot);
-        // A node that founds a cluster that others are about to join would take all addresses, only to hand most of them over.
+        // If other nodes are about to join, the founding node waits for a plan. Otherwise it would take all VIPs and then hand most over.
         var staysAlone = snapshot.View.IsAlone && !_services.Outside.AreJoining;
         if (_source != Source.Plan && snapshot.View.SelfIsUp && ((snapshot.Plan != Plan.None && snapshot.IsSettled()) || staysAlone))
             UseSource(Source.Plan);
@@ -221,7 +221,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         if (_snapshot is null || !_preferences.Peers.IsCutOff(_snapshot.View))
         {
-            // The former owners learn of their successors first, or they would preempt them.
+            // The cut-off state ends after a delay, so that former owners learn of their successors instead of preempting them.
             if (_services.Memory.IsCutOff && !Timers.IsTimerActive(nameof(CutOffEnded)))
                 Timers.StartSingleTimer(nameof(CutOffEnded), CutOffEnded.Instance, _timings.CutOffAfter);
             Timers.Cancel(nameof(CutOffConfirmed));
@@ -241,7 +241,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     }
 
     /// <summary>
-    /// The source port of an inbound connection is not the node's port, so the event is ignored for a host with several nodes.
+    /// Identifies the node by its host, because the source port of an inbound connection is not the node's cluster port. The event is
+    /// ignored if the host runs several nodes.
     /// </summary>
     private void OnConnectionLost(GossipMessages.ConnectionLost lost)
     {

@@ -62,7 +62,7 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
         }
         catch (AcmeException error) when (error.RetryAfter is null && !error.IsTransient && request.ContainsKey("replaces"))
         {
-            // CAs use different error types to refuse this member.
+            // Retries without "replaces". CAs reject that field with different error types.
             return await CreateOrderAsync(account, replaced: null);
         }
     }
@@ -89,7 +89,7 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
             }
             catch (AcmeException error) when (error.Type == "badNonce" && retries < MaxNonceRetries)
             {
-                // Expected (RFC 8555 section 6.5). The response had a new nonce.
+                // A bad nonce is normal (RFC 8555 section 6.5). Retry with the new nonce from the error response.
             }
         }
     }

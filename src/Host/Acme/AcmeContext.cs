@@ -14,7 +14,7 @@ internal sealed record AcmeContext(string Node, AcmeTable Table, AcmeFile File, 
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    // One faulty peer must not let a certificate expire.
+    // The longest wait for the peers to have the same table. One faulty peer must not cause a certificate to expire.
     private static readonly TimeSpan AgreementTimeout = TimeSpan.FromMinutes(1);
 
     public IProgramRunner Programs { get; init; } = new ProgramRunner();

@@ -44,7 +44,8 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     }
 
     /// <summary>
-    /// A node that is cut off from the orderer may still own the VIP. HTTP-01 needs only the account, so it responds to any token.
+    /// Returns the challenges that this node responds to without knowing an order, because a node that is cut off from the ordering node
+    /// may still own the VIP. HTTP-01 needs only the account key, so the node can respond to any token.
     /// </summary>
     private IEnumerable<Challenge> StandingChallenges(AcmeSettings settings, ServiceSettings services)
     {

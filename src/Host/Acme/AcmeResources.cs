@@ -40,7 +40,7 @@ internal sealed class AcmeException(string message) : Exception(message)
     /// <summary>The last part of the CA's error type, such as <c>badNonce</c>; otherwise empty.</summary>
     public string Type { get; init; } = "";
 
-    /// <summary>The failure says nothing about the order, so the next attempt continues it.</summary>
+    /// <summary>True if the failure does not invalidate the order, so the next attempt continues the same order.</summary>
     public bool IsTransient { get; init; }
 
     public TimeSpan? RetryAfter { get; init; }

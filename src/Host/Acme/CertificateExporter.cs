@@ -11,7 +11,7 @@ internal sealed class CertificateExporter(AcmeContext context)
 {
     private const string ProblemKind = "acme-export";
 
-    // Exists from before the first file changes until the program has succeeded, so that a crash in between skips nothing.
+    // This file exists from before the first export until the notify program has succeeded, so that a crash in between skips nothing.
     private const string PendingMarker = ".notify-pending";
 
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(1);

@@ -58,7 +58,7 @@ internal sealed partial class OrderAttempt(
 
     private async Task<AcmeCertificate> ObtainAsync(string challengeType)
     {
-        // Also for a known account, so that the table does not drop it as its oldest entry.
+        // Stores an existing account again too, so that the table does not evict it as its oldest entry.
         context.Store(_account);
         if (_account.Url is null)
             _account = context.Store(_account with { Url = await client.RegisterAsync(_account) });
@@ -93,7 +93,7 @@ internal sealed partial class OrderAttempt(
                 open.Add(SelectChallenge(authorization, type));
         }
 
-        // Any node may receive the CA's connection.
+        // Replicates the challenges first, because the CA's validation request may reach any node.
         await CommitAsync(_renewal with { Challenges = [.. open.Select(each => each.Challenge)] });
         var records = _renewal.Challenges.Where(challenge => challenge.Type == AcmeSettings.Dns01).ToList();
         try
@@ -112,7 +112,7 @@ internal sealed partial class OrderAttempt(
         }
         finally
         {
-            // A node that continues the order still needs the records.
+            // Skips the cleanup if another node may continue the order, because that node still needs the DNS records.
             foreach (var record in records.TakeWhile(_ => !cancel.IsCancellationRequested && !IsSuperseded))
             {
                 if (await RunDnsProgramAsync("cleanup", record) is { } failure)
@@ -123,7 +123,7 @@ internal sealed partial class OrderAttempt(
 
     private (AcmeResources.Offer, Challenge) SelectChallenge(AcmeResources.Authorization authorization, string type)
     {
-        // Both values reach programs and responses, so the CA is not trusted with them.
+        // The name and the token are passed to programs and used in responses, so the CA's values are validated first.
         var name = authorization.Identifier.Value;
         if (!settings.Names.Contains(name) && !settings.Names.Contains($"*.{name}"))
             throw new AcmeException($"the CA requires a proof for {name}, which was not ordered");
@@ -142,7 +142,8 @@ internal sealed partial class OrderAttempt(
         }
         catch (AcmeException error) when (!error.IsTransient)
         {
-            // Not a failure if the node that began the order had requested it already, or if another name has ended the order.
+            // The error is ignored if the node that began the order has already requested validation, or if another name has ended the
+            // order.
             if ((await ReadAsync<AcmeResources.Order>(_renewal.OrderUrl!)).Status == "pending"
                 && (await ReadAsync<AcmeResources.Offer>(offer.Url)).Status == "pending")
             {

@@ -64,7 +64,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     {
         watched.IsLoaded = true;
         var file = watched.Configured.ChainFile;
-        // Every file gets here after a start or reload, and few have changed since the configuration was read.
+        // Checks cheaply first: every file is examined after a start or reload, and few have changed since the configuration was read.
         if (CertificateFiles.IsCurrent(watched.Current))
         {
             problems.Clear(ProblemKind, file);

@@ -22,7 +22,7 @@ internal static class HandOverCommand
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
 
-    // Covers the other nodes' timeouts, which start slightly later.
+    // Added to the drain timeout, because the other nodes' timeouts start slightly later.
     private static readonly TimeSpan LifetimeMargin = TimeSpan.FromSeconds(10);
 
     /// <param name="stop">The program that stops the node, with its arguments. It must exit when the node has stopped.</param>

@@ -166,7 +166,8 @@ internal static partial class NodeCommand
     }
 
     /// <summary>
-    /// VIPs must be released first: no other node serves them while they point here. A part that hangs must not block process exit.
+    /// Disposes of the parts in order, each with a timeout so that none can block process exit. VIPs must be released first, because no
+    /// other node serves them while they point here.
     /// </summary>
     private static void DisposeInOrder(ILogger logger, params IDisposable?[] parts)
     {

@@ -41,7 +41,8 @@ internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObje
         if (isLocal(either.Path))
             return own;
 
-        // A local key does not keep a removed entry alive, and an entry that the node's file lacks is taken whole.
+        // For a VIP, frontend, backend or track that only one side has, the shared configuration decides: local keys do not keep a removed
+        // entry, and an entry that the node's file lacks is copied completely.
         var isOneSidedEntry = depth == EntryDepth && (shared is null || own is null)
             && either.Path.Split('.')[1] is "vips" or "frontends" or "backends" or "track";
         if (either is not ConfigObject block || isOneSidedEntry)

@@ -60,7 +60,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
         var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!);
         var result = Read(own, Overlay, RepeatedKeys.Find(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
-        // With an overlay, the rules of this text are not in use.
+        // With an overlay, the rules in this file are not in use, so they cause no warnings.
         return result.Overlay is null ? result with { Warnings = [.. ReplacedRules.FindWarnings(text, root)] } : result;
     }
 

@@ -12,7 +12,9 @@ internal static partial class Secrets
 {
     public const string Hidden = "(hidden)";
 
-    /// <summary>An operator may write a secret directly after the token's name.</summary>
+    /// <summary>
+    /// Values below this path count as secrets, because an operator may write the secret directly after the token's name.
+    /// </summary>
     private const string ApiTokens = "ha.admin.http.tokens.";
 
     /// <summary>Keys that hold a secret although their name does not indicate it.</summary>
@@ -36,7 +38,7 @@ internal static partial class Secrets
             "headers" when value.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colon => $"{value[..colon]}: {Hidden}",
             "headers" => Hidden,
             "script" when !value.StartsWith("expect ", StringComparison.Ordinal) => $"{value.Split(' ')[0]} {Hidden}",
-            // These rules hold no secret, although the name of an htpasswd file suggests that one follows.
+            // Authentication rules contain no secret, although the name of an htpasswd file looks like the name of one.
             "rules" when AuthRule().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
             // Any query parameter may be a credential, and so may the value of -p, as with mysql.
             _ when !onlyKnownSecrets && (key == "uri" || IsUrl(value)) => HideIn(QueryValue().Replace(value, Hidden)),

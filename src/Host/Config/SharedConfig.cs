@@ -15,13 +15,13 @@ internal static partial class SharedConfig
     // Bounds a page of keys on the wire. Longer paths are compared together under their common prefix.
     private const int MaxPathLength = 250;
 
-    // Enough to notice a different secret, too few to confirm a guess of it.
+    // 16 bits are enough to detect a different secret, but too few to confirm a guessed one.
     private const long SecretDigestMask = 0xffff;
 
     /// <summary>Blocks that describe the machine.</summary>
     public static readonly string[] MachineBlocks = ["akka", "ha.node", "ha.cluster", "ha.admin", "ha.log"];
 
-    /// <summary>Those blocks, and keys that usually differ between machines.</summary>
+    /// <summary>The machine blocks, and other keys that usually differ between machines.</summary>
     private static readonly string[] AlwaysLocal =
     [
         .. MachineBlocks, "ha.vip-defaults.interface", "ha.vips.*.interface", "ha.track.*.interface",

@@ -125,8 +125,8 @@ internal sealed partial class ClusterDiscovery(
         return probes;
     }
 
-    // Sets the flag immediately, or a node that joins the new half of the cluster would take over the old half's VIPs. Logs only nodes that
-    // stay silent, because a starting node listens before it replies.
+    // Sets the flag immediately. Otherwise a node that joins this cluster would take over the VIPs of the incompatible nodes. Logs
+    // only nodes that stay silent, because a starting node listens before it replies.
     private void UpdateOutsideNodes(bool areThere)
     {
         outside.ArePresent = areThere;

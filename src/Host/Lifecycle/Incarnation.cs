@@ -48,7 +48,7 @@ internal sealed class Incarnation
         Console = console;
     }
 
-    /// <summary>Answers operators, also on behalf of later incarnations.</summary>
+    /// <summary>Executes operator commands. It remains usable with later incarnations.</summary>
     public NodeConsole Console { get; }
 
     /// <summary>The target of management commands.</summary>

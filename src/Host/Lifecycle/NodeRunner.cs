@@ -22,7 +22,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
 
     private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long an operator's request waits for the next incarnation. It covers the first pause and a start.</summary>
+    /// <summary>How long an operator's request waits for the next incarnation. Enough for the first backoff delay and a start.</summary>
     private static readonly TimeSpan RejoinWait = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _logger = services.Logs.CreateLogger("host");
@@ -43,7 +43,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     /// <param name="errors">Receives the error message if the start fails.</param>
     public async Task<int> RunAsync(TextWriter errors)
     {
-        // Bind these first, so that a node that cannot bind them never contacts the cluster.
+        // Binds the admin listeners first, so that a node that cannot bind them never contacts the cluster.
         await using var admin = new AdminEndpoints(reloader, services.Intent, services.Tally, services.Logs);
         if (admin.Configure(Settings.Admin) is { } unavailable)
         {

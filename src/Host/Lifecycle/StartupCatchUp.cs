@@ -5,7 +5,9 @@ using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
 
-/// <summary>Runs <see cref="StartupRevision"/> over a temporary actor system, because the node's own starts with its VIPs.</summary>
+/// <summary>
+/// Runs <see cref="StartupRevision"/> over a temporary actor system, because starting the node's own actor system also starts its VIPs.
+/// </summary>
 internal static partial class StartupCatchUp
 {
     /// <param name="own">The node's own file, without errors.</param>

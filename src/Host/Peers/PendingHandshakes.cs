@@ -25,7 +25,7 @@ internal sealed class PendingHandshakes<T>
     {
         lock (_lock)
         {
-            // Evicting instead would cost far more: each new connection starts Akka and TLS work, and the client reconnects immediately.
+            // Rejects instead of evicting: each new connection starts Akka and TLS work, and an evicted client would reconnect immediately.
             if (_pending.Count(entry => entry.Address.Equals(address)) >= MaxPerAddress)
                 return (false, null);
 

@@ -51,7 +51,7 @@ internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
         }
     }
 
-    /// <summary>Returns one message for each restriction with which the node can run.</summary>
+    /// <summary>Returns one message for each missing capability that limits the node but does not prevent it from running.</summary>
     public IEnumerable<string> Restrictions(HostSettings settings)
     {
         if (!Has(NetAdmin))

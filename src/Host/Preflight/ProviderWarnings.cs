@@ -7,7 +7,7 @@ namespace HaActors.Host.Preflight;
 /// <summary>Finds unusable or exposed credentials, timeouts that would cut a planned move short, and tight call limits.</summary>
 internal static class ProviderWarnings
 {
-    // The end of a stop is reserved for leaving the cluster.
+    // The part of the shutdown timeout that is reserved for leaving the cluster.
     private static readonly TimeSpan StopOverhead = TimeSpan.FromSeconds(4);
 
     public static IEnumerable<string> Find(HostSettings settings)

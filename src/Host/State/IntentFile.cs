@@ -18,7 +18,7 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
     private const int Format = 1;
     private const string Source = "state";
 
-    // Long enough for an operator to see it after a restart at night.
+    // How long the status reports an unreadable file. Long enough for an operator to see it after a restart at night.
     private static readonly TimeSpan UnreadableNotice = TimeSpan.FromHours(12);
 
     private readonly ILogger _logger = logger ?? NullLogger.Instance;
@@ -28,7 +28,7 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
     private OperatorIntent _latest = OperatorIntent.Empty;
     private bool _isFailing;
 
-    /// <summary>The intent of this process, with what an earlier one has stored.</summary>
+    /// <summary>Creates the operator intent of this process from what an earlier process has stored.</summary>
     public static IntentMemory Open(string cluster, NodeProblems problems, ILogger logger)
     {
         if (StateFolder.PathOf(Name) is not { } path)
@@ -106,7 +106,7 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         {
             var content = new IntentContent(Format, cluster, [.. intent.Entries.Values]);
             AtomicFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(content, IntentJson.Default.IntentContent));
-            // An empty intent only tests the folder. Its file would be rejected after a change of the cluster's name.
+            // Saving an empty intent only tests the folder. The file is deleted, because it would be rejected after a cluster rename.
             if (intent.Entries.IsEmpty)
                 File.Delete(path);
             (_saved, _isFailing) = (intent, false);

@@ -16,7 +16,7 @@ internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
     /// <summary>Returns the fitness for the VIP, by node index.</summary>
     public Fitness[] Of(VipSettings vip)
     {
-        // Names contain no spaces.
+        // A space is a safe separator for the cache key, because names contain no spaces.
         var idle = string.Join(' ', _partlyIdle.Where(node => node.UnavailableVips.Contains(vip.Name)).Select(node => node.Name));
         var lacking = string.Join(' ', _lacking.Select(node => (node.MissingVips.Contains(vip.Name), node.Gaps.ContainsKey(vip.Name))));
         var key = (string.Join(' ', vip.Requires), string.Join(' ', vip.Track), string.Join(' ', vip.Eligible), idle, lacking);

@@ -24,8 +24,8 @@ internal static class MoveLimit
         return (maxMoves, waiting.Count);
     }
 
-    // An owner that is drained or has weight 0 must be emptied in any case, so its moves go first, starting with the least loaded target.
-    // The gain uses the balance measure, load squared by weight.
+    // An owner that is drained or has weight 0 must lose all its VIPs in any case, so its moves go first, starting with the least loaded
+    // target. The gain uses the balance measure: load squared, divided by weight.
     private static (bool MustLeave, double BalanceGain) RankOf(PlannerState state, VipPlacement placement, int to)
     {
         var (weight, from) = (placement.Vip.Weight, placement.Holder);

@@ -9,7 +9,7 @@ internal static class PlacementCost
     /// <summary>The node must not own the VIP.</summary>
     public const long Forbidden = long.MaxValue;
 
-    // A chain has at most as many moves as there are nodes plus grouped VIPs.
+    // Enough for the sum over a chain of moves, which has at most as many moves as there are nodes plus grouped VIPs.
     private const int BitsPerPart = 13;
 
     public static long Of(bool moves, bool missesHome, bool leavesPlan, bool homeFirst = false)

@@ -39,7 +39,7 @@ public static class PlacementPlanner
         return new PlanDecision(plan.SamePlacement(input.Last) ? input.Last : KeepReasons(plan, input.Last), moves, deferred);
     }
 
-    // A VIP whose ranking did not change keeps the reason of the plan that made it so.
+    // A VIP whose ranking has not changed keeps the reason from the earlier plan.
     private static Plan KeepReasons(Plan plan, Plan last) => plan with
     {
         Rankings = plan.Rankings.ToImmutableSortedDictionary(

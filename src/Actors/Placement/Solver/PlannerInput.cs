@@ -46,7 +46,9 @@ public sealed record PlannerInput(
     /// <summary>VIPs that have changed owner too often. They stay on their owner while it can serve them.</summary>
     public ImmutableHashSet<string> FlappingVips { get; init; } = [];
 
-    /// <summary>The VIPs that stand for a sync group whose VIPs have different owners. Set by <see cref="SyncGroupPlanning"/>.</summary>
+    /// <summary>
+    /// The representative VIP of each sync group whose VIPs currently have different owners. Set by <see cref="SyncGroupPlanning"/>.
+    /// </summary>
     internal ImmutableHashSet<string> SplitGroups { get; init; } = [];
 
     /// <summary>The maximum number of moves away from live, healthy owners.</summary>

@@ -39,7 +39,7 @@ internal static class SyncGroupPlanning
             where rankings.ContainsKey(first)
             select KeyValuePair.Create(vip.Name, rankings[first]));
 
-    // A node that has only some VIPs of the group remains a last resort, because no node may have all of them.
+    // A node that has only some VIPs of the group stays eligible as a last resort, because it is possible that no node has all of them.
     private static PlannerNode JoinGaps(PlannerNode node, string first, HashSet<string> names)
     {
         var gap = names.Order(StringComparer.Ordinal)

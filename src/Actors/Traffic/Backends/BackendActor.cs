@@ -200,8 +200,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             eligible.RemoveAll(server => server.Settings.Backup);
         var pool = PoolBuilder.PoolOf(_backend, eligible, _node.Address);
         var starting = _backend.IsDiscoveryPending || candidates.Exists(server => server.State == HealthState.Starting);
-        // Before the first result, the data plane, which outlives the actor system, keeps its pool. A sampled server must not get the
-        // clients of all the others either.
+        // Until the first check result, the data plane keeps its existing pool, which outlives the actor system. The same applies while
+        // only a sample server is checked, because that server must not get all the clients.
         var undecided = _pool is null && starting && (pool.Servers.IsEmpty || HasOnlySample);
         if (undecided && _isNew)
             UseOptimisticPool(eligible);
@@ -215,12 +215,12 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             }
             catch (ListenException e)
             {
-                // It was valid when the configuration was read. The next server change retries.
+                // The backend was valid when the configuration was read. The next server change tries again.
                 _log.Error("{0}: {1}; its previous servers stay in use", _backend.Name, e.Message);
             }
         }
 
-        // A backend without servers responds by its rules.
+        // A backend that is configured without servers responds through its rules, so it does not count as failed.
         var failed = pool.Servers.IsEmpty && !starting && _backend.NeedsServers;
         var histories = _services.HealthStates.Backends;
         if (!starting || !pool.Servers.IsEmpty)
@@ -252,7 +252,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         }
         catch (ListenException)
         {
-            // The first check result retries and logs the error.
+            // The update after the first check result tries again and logs the error.
         }
     }
 
@@ -271,7 +271,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     /// <summary>Kills sessions and runs notify programs for a state change, after the pool has been updated.</summary>
     private void OnServerStateChanged(ServerSettings server, bool isUp, bool isFirst)
     {
-        // Also after the first check: the server may have received sessions while it was unchecked.
+        // Applies to the first check result too, because the server may have received sessions while it was unchecked.
         if (!isUp && server.Health.ShutdownSessions)
             _services.DataPlane.KillSessions(new SessionFilter(Backend: _backend.Name, Server: server.Name), SessionOutcome.ServerDown);
 

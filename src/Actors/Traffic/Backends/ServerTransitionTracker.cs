@@ -11,7 +11,7 @@ namespace HaActors.Actors.Traffic.Backends;
 /// </summary>
 internal sealed class ServerTransitionTracker(BackendSettings backend, HealthStateStore memory, TimeProvider time)
 {
-    // The fraction of the full value at the beginning of a slow start, and the number of steps in it.
+    // A slow start begins at this fraction of the full value and increases in a fixed number of steps.
     private const double InitialFraction = 0.1;
     private const int Steps = 20;
 

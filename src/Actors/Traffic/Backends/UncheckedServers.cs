@@ -4,7 +4,7 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Traffic.Backends;
 
-/// <summary>How servers count for a pool before their first check; pure.</summary>
+/// <summary>Decides whether a server counts as up for the pool before its first check. Pure.</summary>
 internal static class UncheckedServers
 {
     /// <summary>Counts a server as up if its <c>init-state</c> says so.</summary>

@@ -121,7 +121,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
             ReportBound(_node, TableFullText);
         _registry.RemoveExpired(_table, Now);
 
-        // Waiting for a tenth of the table to be free keeps a lasting flood from causing a full copy at every check.
+        // Requests the discarded bans again only when 10% of the table is free. Otherwise a long flood would cause a full copy each time.
         if (_hasDiscarded && _registry.All.Count <= _registry.Capacity * 0.9)
         {
             _hasDiscarded = false;

@@ -27,7 +27,8 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     private readonly TimeSpan _interval;
     private readonly SortedDictionary<(string Frontend, string Limit), int> _hitsThisMinute = [];
 
-    // One discarded batch for each limit that peers have and this node has not, as during a start or reload.
+    // A sample of the discarded batches for each limit that peers have and this node lacks, as during a start or reload. Once a sample can
+    // be merged, the peers are asked for full copies.
     private readonly Dictionary<(string Frontend, string Limit, string Rule), LimitCountBatch> _unmatched = [];
     private long _minuteStart;
     private int _loggedClients;

@@ -14,7 +14,9 @@ public sealed class ClusterTrafficTotals
     /// <summary>The newest report of every node on every backend.</summary>
     public IEnumerable<ClusterMessages.TrafficReport> Reports => _reports.Values;
 
-    /// <summary>The final totals of the nodes' earlier processes. Replaced when a process ends, so reading it is free.</summary>
+    /// <summary>
+    /// The final session totals of the nodes' earlier processes. Rebuilt only when a process ends, so reading it is cheap.
+    /// </summary>
     public ImmutableDictionary<(string Node, string Backend, string Server), long> Before { get; private set; } =
         ImmutableDictionary<(string Node, string Backend, string Server), long>.Empty;
 

@@ -26,7 +26,8 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
     private readonly TimeProvider _time;
     private readonly TimeSpan _interval;
 
-    // One discarded entry for each backend that has a table on a peer but not here, as during a start or reload.
+    // A sample of the discarded entries for each backend that has a table on a peer but not here, as during a start or reload. Once a
+    // sample can be merged, the peers are asked for full copies.
     private readonly Dictionary<string, StickEntry> _unmatched = [];
 
     public StickTableActor(ReplicationContext context, IDataPlane dataPlane, TimeSpan interval)

@@ -86,7 +86,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>Whether the kernel state for the moves of one VIP is also valid for the other.</summary>
+    /// <summary>Whether the handover state in the kernel for one VIP's settings is also valid for the other's.</summary>
     private static bool HasSameAddresses(VipSettings a, VipSettings b) =>
         a.Id == b.Id && a.Interface == b.Interface && a.AddressOwner == b.AddressOwner && a.Addresses.SequenceEqual(b.Addresses);
 
@@ -208,7 +208,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         Step(ready.Vip, ready.IsNotOwner
             ? new HandoverEvent.NotOwner(ready.Attempt)
             : new HandoverEvent.OwnerReplied(ready.Attempt, ValidRouteOrNull(ready.Route)));
-        // Network operations run in order, so the rules are installed once the count completes.
+        // The count serves as a barrier: network operations run in order, so the redirect rules are installed when it completes.
         if (ready.Attempt == HandoverMessages.HandOverReady.Unsolicited && _vips.TryGetValue(ready.Vip, out var vip))
             _network.CountAsync(vip).PipeTo(Sender, Self, success: _ => new HandoverMessages.OfferTaken(ready.Vip, _self));
     }
@@ -217,8 +217,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     {
         var next = ValidRouteOrNull(taken.Next);
         _moves.SetAnnouncedOwner(taken.Vip, taken.Taker, next);
-        // A stalled owner may learn of a temporary takeover while it is still the owner. The other node then continues to serve its
-        // connections.
+        // An owner that was stalled may learn of a temporary takeover while it is still Master. The other node then continues to serve the
+        // connections that it accepted, so the redirect stays.
         if (!_moves[taken.Vip].IsMaster)
             Step(taken.Vip, new HandoverEvent.PreviousOwnerDone(taken.Taker, next));
         FindOwners();
@@ -246,8 +246,9 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Until the provider has switched, all packets still arrive at the previous owner. It keeps the address even without connections,
-    /// and after a move back it continues to forward the new owner's connections.
+    /// True if the event must be postponed because the provider still routes all packets to this node, the previous owner. Until the
+    /// provider has switched, this node keeps the address even without connections, and after a move back it continues to forward the new
+    /// owner's connections.
     /// </summary>
     private bool MustWaitForProvider(VipSettings vip, HandoverEvent handoverEvent) =>
         vip.Provider is not null
@@ -257,7 +258,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
     private void Postpone(VipSettings vip, HandoverEvent handoverEvent)
     {
-        // The new owner's announcement comes first and has the next hop, which events that are derived from reports lack.
+        // Only the first event is kept. It is the new owner's announcement, which has the next hop; events derived from reports do not.
         var timer = (vip.Name, nameof(Postpone));
         if (handoverEvent is HandoverEvent.Counted counted)
             _executor.Perform(vip, new HandoverEffect.Count(counted.Attempt));

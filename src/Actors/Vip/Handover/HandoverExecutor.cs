@@ -87,7 +87,9 @@ internal sealed class HandoverExecutor(
             context.OnNode(member.Address).Tell(message);
     }
 
-    /// <summary>Aligns the counts of all VIPs, because the kernel counts for many as quickly as for one.</summary>
+    /// <summary>
+    /// Returns a delay that makes the connection counts of all VIPs coincide, because the kernel counts many VIPs as quickly as one.
+    /// </summary>
     public static TimeSpan DelayUntilCount(TimeSpan now, TimeSpan interval) => (interval * Math.Floor((now / interval) + 1.5)) - now;
 
     /// <summary>Counts the connections that are kept.</summary>

@@ -2,5 +2,5 @@ using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Vip.Handover;
 
-/// <summary>What the actor that runs planned moves depends on.</summary>
+/// <summary>The dependencies of the handover actor.</summary>
 public sealed record HandoverServices(IHandoverNetwork Handover, PlannedMoves Moves, TimeProvider Time);

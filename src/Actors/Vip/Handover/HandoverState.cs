@@ -42,7 +42,10 @@ public enum TakingStep
 /// <param name="Remaining">The connections at the last count.</param>
 public sealed record Keeping(long Attempt, string NewOwner, NodeRoute? Route, bool IsDraining, int Remaining)
 {
-    /// <summary>True if this node is the owner again because the new owner fell silent. It resumes keeping if that node returns.</summary>
+    /// <summary>
+    /// True if this node is the owner again because the new owner fell silent. If that node returns, this node resumes serving its kept
+    /// connections.
+    /// </summary>
     public bool IsStandIn { get; init; }
 }
 

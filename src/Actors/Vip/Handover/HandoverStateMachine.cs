@@ -47,7 +47,7 @@ internal static class HandoverStateMachine
 
         if (s.Taking is { } taking && taking.Owner == e.Owner)
         {
-            // A preparation that is ready serves both the plan and the offer.
+            // A move to this node is already being prepared. The same preparation serves both the plan's request and the owner's offer.
             return taking.Step == TakingStep.Ready
                 ? (s, [new Proceed(e.IsOffer ? e.Owner : null)])
                 : (s with { Taking = taking with { IsOffer = taking.IsOffer || e.IsOffer } }, []);
@@ -97,8 +97,8 @@ internal static class HandoverStateMachine
     }
 
     /// <summary>
-    /// Before the move is ready, the owner keeps the address. After that, the timeout means that the address did not arrive, so the
-    /// redirect is undone.
+    /// Handles the timeout of a move to this node. If the move was not ready yet, the owner keeps the address. If it was ready, the address
+    /// did not arrive in time, so the redirect is undone.
     /// </summary>
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnTakingTimedOut(HandoverState s, TakingTimedOut e)
     {
@@ -233,7 +233,7 @@ internal static class HandoverStateMachine
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) EndKeeping(HandoverState s, bool abort, string reason)
     {
-        // The route belongs to a move back that is being prepared. It leads to the current owner's connections.
+        // A move back to this node is being prepared. The route leads to the current owner's connections, so it must stay.
         if (s.Taking is { Step: not TakingStep.Requested } taking)
         {
             return (s with { Keeping = null, Taking = taking with { PreviousRoute = null } },
@@ -265,7 +265,7 @@ internal static class HandoverStateMachine
         if (next.Taking is { Step: not TakingStep.Ready } taking && taking.Owner == e.Node)
             (next, effects) = (next with { Taking = null }, effects.Add(ProceedFor(taking, isAgreed: false)));
 
-        // The intended new owner is gone. If it had already taken the VIP, keeping ends with the connections instead.
+        // Stops keeping if the intended new owner is gone. If that node had already taken the VIP, keeping lasts until the connections end.
         return next.Keeping is { IsDraining: false } keeping && keeping.NewOwner == e.Node
             ? (next with { Keeping = null }, effects.Add(new StopKeeping(Abort: false)))
             : (next, effects);

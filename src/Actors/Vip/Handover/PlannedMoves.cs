@@ -11,7 +11,7 @@ namespace HaActors.Actors.Vip.Handover;
 /// </summary>
 public sealed class PlannedMoves
 {
-    // The first report may have been in flight before the node's state changed.
+    // Two reports are needed, because the first may have been sent before the node's state changed.
     private const int ReportsToConfirm = 2;
 
     private readonly Dictionary<string, (VipSettings Vip, HandoverState State)> _moves = [];
@@ -43,16 +43,17 @@ public sealed class PlannedMoves
     }
 
     /// <summary>
-    /// If <see cref="Snapshot"/> has a new member: each VIP whose keeping has ended here, with the earlier keeper that this node was
-    /// forwarding to. An owner that was outside the cluster at that time has missed the route and still sends the packets here.
+    /// Returns the KeepingEnded messages to send again if <see cref="Snapshot"/> has a new member: each VIP whose kept connections have
+    /// ended here, with the earlier owner that this node was forwarding to. An owner that was outside the cluster at that time missed the
+    /// message and still sends the packets here.
     /// </summary>
-    /// <param name="before">The members of the previous picture.</param>
+    /// <param name="before">The members of the previous snapshot.</param>
     public IReadOnlyList<KeyValuePair<string, NodeRoute>> EndsToRepeat(IEnumerable<NodeMember> before) =>
         _earlierKeepers.Count > 0 && Snapshot?.View.Nodes.Values.ExceptBy(before.Select(Identity), Identity).Any() == true
             ? [.. _earlierKeepers]
             : [];
 
-    /// <param name="next">Null if no earlier keeper is left.</param>
+    /// <param name="next">The earlier owner that still keeps connections, or null if there is none.</param>
     public void OnKeepingEnded(string vip, NodeRoute? next)
     {
         if (next is not null && _moves.ContainsKey(vip))
@@ -137,7 +138,7 @@ public sealed class PlannedMoves
 
     private long ReportVersionOf(string node) => Snapshot?.Reports.GetValueOrDefault(node)?.Version ?? 0;
 
-    /// <summary>Counts a node's reports since its last other message.</summary>
+    /// <summary>Counts the reports that a node has sent since its last handover message.</summary>
     /// <param name="Version">The version of the last report. The size of a version increase has no meaning.</param>
     private sealed record ReportCounter(string Node, long Version, int Reports)
     {

@@ -53,8 +53,8 @@ public sealed record SlotAssignment(
     }
 
     /// <summary>
-    /// How often this node has received slots from live nodes; see <see cref="SlotRouting.Generation"/>. A dead node has no connections
-    /// that could be confused.
+    /// Counts how often this node has received slots from live nodes; see <see cref="SlotRouting.Generation"/>. Slots from a dead node do
+    /// not count, because it has no connections that could be mistaken for local ones.
     /// </summary>
     public int Generation { get; init; }
 
@@ -71,7 +71,8 @@ public sealed record SlotAssignment(
         for (var slot = 0; slot < table.Length; slot++)
         {
             var now = table[slot];
-            // A node that treats all packets of a slot as its own would reset the connections of a node that was only late.
+            // Switches the target only when that is safe. A new holder that treats all packets of the slot as its own would reset the
+            // connections of a node that was only slow, not dead.
             if (Of(now) == PeerSyncState.OnCurrentTable || Of(targets[slot]) == PeerSyncState.Gone
                 || (Of(targets[slot]) == PeerSyncState.Suspected
                     && Of(now) == PeerSyncState.OnPreviousTable
@@ -99,8 +100,8 @@ public sealed record SlotAssignment(
     }
 
     /// <summary>
-    /// Returns, by slot, the node to forward to immediately if the node in <see cref="Targets"/> falls silent. The same node means that the
-    /// decision is deferred.
+    /// Returns, by slot, the node to forward to immediately if the node in <see cref="Targets"/> falls silent. If the entry is that node
+    /// itself, the slot is not switched until the next assignment.
     /// </summary>
     /// <param name="next">The node that would get each slot without its holder.</param>
     /// <param name="informed">The nodes that use the current table.</param>

@@ -30,7 +30,7 @@ internal sealed record SlotInput(
     public ClusterMessages.SpreadMember? ReportOf(string node) => SpreadMembers.ReportedMemberOf(Vip.Name, Snapshot, node);
 }
 
-/// <summary>What a peer can do for the clients of spread VIPs.</summary>
+/// <summary>Whether a peer can serve the clients of spread VIPs.</summary>
 internal enum PeerCondition
 {
     Serving,

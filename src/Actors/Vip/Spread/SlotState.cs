@@ -18,7 +18,9 @@ internal sealed record SlotState
     /// <summary>The Akka UID of the actor system that last assigned the slots.</summary>
     public long Incarnation { get; init; }
 
-    /// <summary>The sources of <see cref="Assignment"/>; see <see cref="ClusterMessages.SpreadMember.Tables"/>.</summary>
+    /// <summary>
+    /// The node weights of each table that <see cref="Assignment"/> was built from; see <see cref="ClusterMessages.SpreadMember.Tables"/>.
+    /// </summary>
     public ImmutableArray<ImmutableDictionary<string, int>> Tables { get; init; } = [];
 
     /// <summary>The stamp of the table that <see cref="Assignment"/> follows.</summary>

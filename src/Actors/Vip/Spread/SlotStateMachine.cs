@@ -83,7 +83,8 @@ internal static class SlotStateMachine
     private static (SlotState State, bool HasMoved) Assign(
         SlotState state, SlotInput input, ImmutableDictionary<string, int> weights, List<string> suspected)
     {
-        // While this node was outside the cluster others have served its slots, unless it owned the VIP and received all packets.
+        // After a rejoin the assignment starts again, because other nodes have served this node's slots meanwhile. The exception is the
+        // VIP's owner, which received all packets throughout.
         var incarnation = input.Snapshot.View.Nodes[input.Self].Incarnation;
         var isNew = state.Assignment is null
             || (state.Incarnation != incarnation && input.Snapshot.Owners().GetValueOrDefault(input.Vip.Name) != input.Self);

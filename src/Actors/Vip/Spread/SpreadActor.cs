@@ -22,7 +22,7 @@ namespace HaActors.Actors.Vip.Spread;
 /// </summary>
 internal sealed class SpreadActor : ReceiveActor, IWithTimers
 {
-    // After this time the kernel stops receiving automatically, in case neither this process nor its guard can stop it.
+    // The kernel stops accepting forwarded packets after this time, in case neither this process nor its crash guard can turn that off.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -88,7 +88,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _watch?.Dispose();
 
-    /// <summary>Whether the kernel state of one VIP is also valid for the other.</summary>
+    /// <summary>Whether the kernel state for one VIP's settings is also valid for the other's.</summary>
     private static bool HasSameKernelState(VipSettings a, VipSettings b) =>
         (a.Id, a.Interface, a.Spread, a.IsV6) == (b.Id, b.Interface, b.Spread, b.IsV6) && a.Addresses.SequenceEqual(b.Addresses);
 
@@ -136,7 +136,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             : null;
         if (member is null)
         {
-            // A node that cannot receive has no rules to wait for.
+            // This node cannot receive forwarded packets yet, so it has no rules to wait for.
             MarkReady(joined.Vip);
             Timers.StartSingleTimer(nameof(OnReceiveEnabled), EnableReceive.Instance, _timings.SpreadRetryInterval);
         }
@@ -151,7 +151,9 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         Context.Parent.Tell(SpreadMessages.SpreadMembersChanged.Instance);
     }
 
-    /// <summary>Whether packets for all of the VIP's addresses that can be spread can be forwarded to a node.</summary>
+    /// <summary>
+    /// Whether the node has a next-hop address for each of the VIP's addresses. IPv6 link-local addresses are not spread.
+    /// </summary>
     private static bool Reaches(VipSettings vip, Neighbour at) => vip.Addresses.All(address =>
         address.Address.IsIPv6LinkLocal || (WireAddress.From(address.Address).IsV4 ? at.Address : at.LinkLocal) is not null);
 
@@ -228,7 +230,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
 
     private void Settle(Settled settled)
     {
-        // A node without any rules would reset the connections of others.
+        // Waits while a peer has not installed any rules yet, because that peer would reset the connections of other nodes.
         if (_snapshot is { } snapshot
             && snapshot.View.Nodes.Keys.Any(node =>
                 node != _self && SpreadMembers.ReportedMemberOf(settled.Vip, snapshot, node) is { Table: 0 }))

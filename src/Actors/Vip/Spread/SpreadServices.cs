@@ -3,5 +3,5 @@ using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Vip.Spread;
 
-/// <summary>What the spread actor depends on.</summary>
+/// <summary>The dependencies of the spread actor.</summary>
 public sealed record SpreadServices(SpreadState Book, IRedundancyEngine Redundancy, IHandoverNetwork Handover, TimeProvider Time);

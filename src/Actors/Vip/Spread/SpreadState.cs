@@ -24,7 +24,7 @@ public sealed class SpreadState
 
     private sealed record MemberList(ImmutableArray<ClusterMessages.SpreadMember> All);
 
-    /// <summary>One VIP.</summary>
+    /// <summary>The state of one spread VIP.</summary>
     internal sealed class Entry(VipSettings vip)
     {
         public VipSettings Vip { get; set; } = vip;

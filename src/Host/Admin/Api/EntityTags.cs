@@ -11,12 +11,12 @@ using Microsoft.Extensions.Primitives;
 namespace HaActors.Host.Admin.Api;
 
 /// <summary>
-/// Guards against two writers with <c>ETag</c> and <c>If-Match</c> (RFC 9110 section 13.1.1). A tag covers what operators set, and not the
-/// counters beside it. There are three: for the configuration, the bans and the operator intent. All nodes compute the same tags.
+/// Prevents lost updates with <c>ETag</c> and <c>If-Match</c> (RFC 9110 section 13.1.1). A tag covers only what operators set, not
+/// counters. There are three tags: for the configuration, the bans and the operator intent. All nodes compute the same tags.
 /// </summary>
 internal sealed class EntityTags(Reloader reloader, IntentMemory intent)
 {
-    /// <summary>A conditional change can take minutes, for example a drain that waits.</summary>
+    /// <summary>The longest wait for another conditional change, which can take minutes, for example a drain that waits.</summary>
     private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _locks = [];

@@ -14,7 +14,7 @@ internal static class EventStream
 
     public const string ContentType = "text/event-stream";
 
-    /// <summary>Twice the longest burst. A client further behind has stopped reading.</summary>
+    /// <summary>Twice the longest burst of events. A client that is further behind has stopped reading.</summary>
     private const int MaxQueuedEvents = 4000;
 
     /// <summary>Keeps proxies from closing a quiet stream, and detects a client that has vanished.</summary>
@@ -47,7 +47,7 @@ internal static class EventStream
             await end.CancelAsync();
         }
 
-        // A stream ends rather than skip an event.
+        // If the queue is full, the stream ends, so that no event is skipped silently.
         void Queue(string frame) => _ = frames.Writer.TryWrite(frame) || frames.Writer.TryComplete();
     }
 }

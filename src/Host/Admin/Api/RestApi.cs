@@ -110,7 +110,7 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         var progress = new ConcurrentQueue<string>();
         var result = await tags.RunIfMatchAsync(
             context.Request.Headers.IfMatch, command, node, () => command.RunAsync(node, switches, Report, context.RequestAborted));
-        // pbm fails a command that has nothing to undo. For a program that repeats a call, that is a success.
+        // pbm reports a command that has nothing to undo as failed. The API reports success, so that a client can safely repeat a call.
         if (result.Changed != false)
             Require(result, [.. progress]);
         await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress]));

@@ -4,7 +4,9 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Ok">False if the command was rejected or failed; <paramref name="Text"/> then has the reason.</param>
 public sealed record CommandResult(bool Ok, string Text)
 {
-    /// <summary>False if there was nothing to do, which some commands report as a failure. Null: a success has changed something.</summary>
+    /// <summary>
+    /// False if there was nothing to do, which some commands report as a failure. If null, success implies that something changed.
+    /// </summary>
     public bool? Changed { get; init; }
 
     /// <summary>True for a failure that may not recur, because the node was busy or rejoining its cluster.</summary>

@@ -12,7 +12,7 @@ internal sealed class GuardianLink(TimeSpan rejoinWait)
 {
     private Target? _current;
 
-    /// <summary>A link that never has another guardian.</summary>
+    /// <summary>Creates a link to one fixed guardian.</summary>
     public static GuardianLink To(ICanTell guardian)
     {
         var link = new GuardianLink(TimeSpan.Zero);

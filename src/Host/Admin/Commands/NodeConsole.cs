@@ -322,7 +322,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
             }
         });
 
-    /// <summary>Waits out a rejoin, after which the event log numbers its events from the start again.</summary>
+    /// <summary>Reads the events after the cursor. Tolerates a cluster rejoin, after which the event log restarts its numbering.</summary>
     private async Task<EventMessages.EventTable> NextEventsAsync(string subject, long cursor)
     {
         try

@@ -74,7 +74,8 @@ internal sealed partial class Reloader
     public CommandResult Show(RowFormat format) => new(true, Rows.Render(Secrets.Hide(_loaded.Written).ToArray(), format));
 
     /// <summary>
-    /// As <see cref="ReloadAsync"/>, but waits out a rejoin: the sender of a signal sees no refusal and would not try again.
+    /// Like <see cref="ReloadAsync"/>, but retries after a cluster rejoin, because the sender of a signal sees no error and would not
+    /// retry.
     /// </summary>
     public async Task<CommandResult> ReloadEventuallyAsync()
     {
@@ -120,7 +121,7 @@ internal sealed partial class Reloader
         }
     }
 
-    /// <summary>A reader for this machine that keeps the applied configuration in place.</summary>
+    /// <summary>Creates a configuration reader for this machine that keeps the overlay from <c>config apply</c>.</summary>
     public HaConfigReader CreateReader() => new(_interfaces(), Environment.MachineName) { Overlay = _loaded.Overlay };
 
     /// <summary>Reads a configuration and finds the reasons why a reload would reject it. Changes nothing.</summary>
@@ -189,7 +190,7 @@ internal sealed partial class Reloader
     private ImmutableHashSet<string>? ChangedBackends(ServiceSettings next, ConfigChanges changes) =>
         _current.Services.Backends.Concat(next.Backends).Any(backend => backend.Servers.Any(server => !server.Health.Track.IsEmpty))
             ? null
-            // These backends run their notify programs after each reload.
+            // Backends that notify on the first check result always count as changed, so that their programs run after each reload.
             : changes.BackendsOnly?.Union(next.Backends.Where(backend => backend.Notify.First).Select(backend => backend.Name));
 
     private static CommandResult Rejected(IEnumerable<string> reasons) =>

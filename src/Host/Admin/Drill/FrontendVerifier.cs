@@ -12,7 +12,7 @@ internal sealed class FrontendVerifier(NodeConsole console)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
-    // One report interval. The node's reports then describe it as the owner, and the handover has ended.
+    // One report interval. After it, the node's reports show it as the owner and the handover has ended.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(1);
 
     public async Task<string> NamesAsync(VipSettings vip) =>

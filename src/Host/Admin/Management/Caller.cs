@@ -13,7 +13,7 @@ namespace HaActors.Host.Admin.Management;
 /// <param name="Groups">Its group ids. Unknown for TCP.</param>
 internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Groups)
 {
-    private const int SocketLevel = 1;              // SOL_SOCKET, asm-generic/socket.h, as the two below
+    private const int SocketLevel = 1;              // SOL_SOCKET; all three values are from asm-generic/socket.h
     private const int PeerCredentials = 17;         // SO_PEERCRED
     private const int PeerGroups = 59;              // SO_PEERGROUPS
     private const int MaxGroups = 4096;

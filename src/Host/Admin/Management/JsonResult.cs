@@ -17,7 +17,7 @@ internal sealed record JsonResult(bool Ok, string Message)
         if (run.Output != "json")
             return new CommandResult(false, $"-o {run.Output}: must be table or json");
 
-        // pbm does not print an empty line of progress, but it stops waiting for a first response.
+        // Progress is sent as empty lines. pbm does not print them, but they stop its timeout for the first response.
         var result = await command.InvokeAsync(run with { Progress = _ => run.Progress("") });
         // Sent as progress, so that a failure also reaches standard output.
         run.Progress(Rows.Line(new JsonResult(result.Ok, result.Text), RowFormat.Json));

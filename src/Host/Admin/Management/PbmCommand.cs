@@ -11,7 +11,10 @@ namespace HaActors.Host.Admin.Management;
 internal sealed record PbmCommand(
     string Palette, string Name, PbmLevel Level, string Description, Argument[] Arguments, Func<Invocation, Task<CommandResult>> Handler)
 {
-    /// <summary>True if the command can read files or run programs as root. No level that a port grants is enough for it.</summary>
+    /// <summary>
+    /// True if the command can read files or run programs as root. It then needs an authenticated administrator, whatever access level the
+    /// port grants.
+    /// </summary>
     public bool NeedsAuthentication { get; init; }
 
     /// <summary>Runs the command. An exception from the handler becomes a failed result.</summary>

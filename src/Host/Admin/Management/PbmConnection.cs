@@ -107,7 +107,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
     private async Task ExecuteAsync(PbmCommand command, RunCommand request, ChannelWriter<Answer> responses, CancellationToken disconnected)
     {
-        // Root on the TCP port may be a proxy or a tunnel that forwards for others.
+        // Only the socket file authenticates a client. A root process on the TCP port may be a proxy or a tunnel for other users.
         var isAuthenticated = socket.AddressFamily == AddressFamily.Unix && !isGuest;
         var node = server.Node with { Origin = new CommandOrigin("pbm", isAuthenticated, request.WorkingDirectory) };
         var result = await command.RunAsync(

@@ -8,7 +8,7 @@ namespace HaActors.Host.Admin.Rollout;
 /// <summary>Sends rollout requests over the cluster's connections, which authenticate and encrypt them.</summary>
 internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRolloutNetwork
 {
-    /// <summary>Not a child of the guardian, because it must respond while a reload replaces those.</summary>
+    /// <summary>A top-level actor, because it must respond while a reload replaces the guardian's children.</summary>
     private const string ActorName = "rollout";
 
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);

@@ -30,7 +30,7 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
             }
             catch (RevisionException) when (bundle != history.Head.Bundle)
             {
-                // Only a rollback needs the earlier ones. The next commit tries them again.
+                // The bundles of earlier revisions are needed only for a rollback. The next commit tries to download them again.
                 break;
             }
         }

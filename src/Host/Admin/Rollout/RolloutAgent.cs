@@ -10,9 +10,9 @@ using static HaActors.Host.Admin.Rollout.RolloutRequest;
 namespace HaActors.Host.Admin.Rollout;
 
 /// <summary>
-/// This node's side of <c>config apply</c>. The node runs the latest revision that any member has committed, except during a trial. A trial
-/// is never stored, and it ends unless its coordinator renews it. So all nodes reach one revision wherever a coordinator fails.
-/// One per process. Thread-safe.
+/// This node's side of <c>config apply</c>. The node runs the latest revision that any member has committed, except during the trial of an
+/// uncommitted one. A trial is never stored, and it ends unless its coordinator renews it. All nodes therefore converge on one revision, at
+/// whichever step a coordinator fails. One per process. Thread-safe.
 /// </summary>
 /// <param name="store">Null if the node has no state folder.</param>
 internal sealed class RolloutAgent(
@@ -28,7 +28,7 @@ internal sealed class RolloutAgent(
     private readonly SemaphoreSlim _changeLock = new(1, 1);
     private volatile Trial? _trial;
 
-    /// <summary>Bundles that a coordinator on this node has built and no store has yet, by id.</summary>
+    /// <summary>Bundles that a coordinator on this node has built and that are not stored on any node yet, by id.</summary>
     public ConcurrentDictionary<string, byte[]> Offers { get; } = [];
 
     public bool HasExpiredTrial => _trial is { } trial && time.GetElapsedTime(trial.RenewedAt) > Lease;
@@ -77,7 +77,7 @@ internal sealed class RolloutAgent(
         }
     }
 
-    /// <summary>The node's own file as last loaded, combined with a stored bundle. Later edits of the file take a reload.</summary>
+    /// <summary>The node's own file as last loaded, combined with a stored bundle. Later edits of the file require a reload.</summary>
     public ConfigSource SourceOf(string bundle)
     {
         var overlay = Store.Unpack(bundle);
@@ -102,7 +102,7 @@ internal sealed class RolloutAgent(
 
     private async Task CatchUpAsync()
     {
-        // Ask first: the coordinator of an expired trial may have committed it on another node.
+        // Query the peers before ending an expired trial, because its coordinator may have committed it on another node.
         var newer = await Fetcher.FindNewerAsync(network.Members, Store.History.Head);
         await ExclusiveAsync(async () =>
         {
@@ -163,7 +163,7 @@ internal sealed class RolloutAgent(
         var head = Store.History.Head.Bundle;
         if (Running != head)
         {
-            // The lists that the node's own file names may have been edited for this rollout, so they are not read again.
+            // Restores the earlier settings without reading any files, because list files may have been edited for this rollout.
             var canRestore = head.Length == 0 && before is { Overlay: null } && ReferenceEquals(before.Own, reloader.Loaded.Own);
             Require(await reloader.ReloadAsync(canRestore ? ConfigSource.Restoring(before!) : SourceOf(head)));
         }
@@ -222,7 +222,7 @@ internal sealed class RolloutAgent(
         /// <summary>The services that worked before any node was changed.</summary>
         public HashSet<string> Served { get; set; } = [];
 
-        /// <summary>The configuration that the trial has replaced. Null until it is activated.</summary>
+        /// <summary>The configuration that was active before the trial; null until the trial is activated.</summary>
         public ConfigResult? Before { get; set; }
     }
 }

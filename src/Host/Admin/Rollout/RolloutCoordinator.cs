@@ -195,7 +195,7 @@ internal sealed class RolloutCoordinator(
         var self = nodes.FirstOrDefault(member => member.Name == reloader.Current.Services.Node.Name)
             ?? throw new RevisionException("this node is not a member of a cluster now; try again, or use another node");
         var absent = await AbsentAsync(nodes);
-        // As for planning, the survivor of a pair continues alone.
+        // A change needs a majority, except that the survivor of a pair may continue alone, as it does for planning.
         if (absent.Count > 1 && absent.Count >= nodes.Count)
         {
             throw new RevisionException(

@@ -17,7 +17,9 @@ namespace HaActors.Host.Admin.Rollout;
 [JsonDerivedType(typeof(End), "end")]
 internal abstract record RolloutRequest
 {
-    /// <summary>Finds a node that does not know these requests, without waiting for the timeout of a slow one.</summary>
+    /// <summary>
+    /// Quickly detects a node that does not support rollout requests, without waiting for the long timeout of the other requests.
+    /// </summary>
     public sealed record Ping : RolloutRequest;
 
     /// <summary>Reloads the node's own file, or only validates it.</summary>

@@ -61,7 +61,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     {
         await RequireAsync(nodes, new Renew(Id));
         progress("Committing");
-        // The coordinator is last. If only it had the revision when it failed, the change would take effect whenever it returned.
+        // The coordinator commits last. If it alone stored the revision and then failed, the change would take effect on its return.
         var commit = new Commit(Id, history);
         var results = await SendAsync(nodes.Where(node => node != self), commit);
         if (results.Length == 0 || results.Any(each => each.Response.Error is null))

@@ -38,7 +38,7 @@ internal static class HaproxyServerState
             line.Of("iid"), line.Of("pxname"), line.Of("sid"), line.Of("svname"), isAddress ? host : "-", operational, details.AdminFlags,
             line.Of("uweight"), details.InitialWeight, OrZero(line.Of("lastchg")), check < 0 ? 0 : check + FirstCode, result,
             OrZero(line.Of("check_health")),
-            // Configured and enabled.
+            // srv_check_state: 6 means that the check is configured and enabled.
             isChecked ? 6 : 0, 0, 0, 0, isAddress ? "-" : host, port, "-", 0, 0, "-", "-", 0,
         ];
         return $"{string.Join(' ', values)}\n";

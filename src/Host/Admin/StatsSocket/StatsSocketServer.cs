@@ -63,7 +63,7 @@ internal sealed class StatsSocketServer : IDisposable
             }
             catch (SocketException)
             {
-                // The client has gone, or there are no descriptors now.
+                // The client has disconnected, or the process is out of file descriptors.
                 await Task.Delay(AcceptRetryDelay);
                 continue;
             }

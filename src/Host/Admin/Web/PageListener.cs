@@ -18,7 +18,7 @@ internal sealed class PageListener : IDisposable
         Socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            // As Kestrel would.
+            // Accepts IPv4 clients on the IPv6 wildcard address too, as Kestrel does.
             if (endpoint.Address.Equals(IPAddress.IPv6Any))
                 Socket.DualMode = true;
             Socket.Bind(endpoint);

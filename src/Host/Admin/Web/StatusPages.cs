@@ -37,7 +37,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Covers a reload, whose own request may be running on the server that it replaces.</summary>
+    /// <summary>How long a replaced server may finish its requests. One of them may be the reload request that replaced it.</summary>
     private static readonly TimeSpan RetireTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly CommandResult NotInService = new(false, "this node is not in service yet");
@@ -172,7 +172,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         app.MapGet(AlivePath, () => Results.Text("alive\n"));
         app.MapGet("/tables", PageAsync);
         MapLivePage(app, history);
-        // HAProxy's CSV suffix for any page, and an alternative for clients that cannot request it.
+        // The statistics at HAProxy's usual CSV URLs. /haproxy without the CSV query redirects to the live page.
         app.MapGet("/;csv", CsvAsync);
         app.MapGet("/stats;csv", CsvAsync);
         app.MapGet(

@@ -21,7 +21,10 @@ internal sealed class WebAccess(StatusPageSettings settings, string node, EventT
     private readonly LoginThrottle _throttle = new(TimeProvider.System);
     private readonly CancellationTokenSource _revoked = new();
 
-    /// <summary>Middleware for the pages. With logins, no host check is needed: a browser sends none to an attacker's origin.</summary>
+    /// <summary>
+    /// Middleware for the pages. With logins, no Host header check is needed, because a browser sends no credentials to an attacker's
+    /// origin.
+    /// </summary>
     public Func<HttpContext, RequestDelegate, Task> CheckPageAsync { get; } = settings.Logins.IsEmpty && settings.Viewers.IsEmpty
         ? new HostHeaderFilter(node, settings.Hosts, tally).CheckAsync
         : new PageAuthentication(settings.Logins, settings.Viewers, tally, TimeProvider.System, logger).CheckAsync;

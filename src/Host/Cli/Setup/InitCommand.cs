@@ -128,7 +128,7 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
     private ImmutableArray<ConfigError> FindErrors(string interfaceName, IReadOnlyList<string> nodes, ServiceSwitches switches)
     {
         interfaceName = InterfaceFor(interfaceName, nodes, switches);
-        // A later answer may still identify the interface.
+        // Uses a placeholder if the address is not known yet, because a later answer in the dialog may still identify the interface.
         var own = OwnAddress(interfaceName, prefersV6: nodes.Any(Endpoints.IsV6)) ?? "127.0.0.1";
         // The node's own settings come last, as in the files.
         var whole = ClusterText(own, nodes, switches)

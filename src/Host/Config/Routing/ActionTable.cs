@@ -156,7 +156,7 @@ internal static class ActionTable
     {
         if (call.Arguments is not [var name, var text] || !HttpNames.IsToken(name))
             return null;
-        // A header that received the user through a variable would not be recognized as one that clients must not send.
+        // Headers that carry the user name are removed from client requests. A header set through a variable would escape that protection.
         return HttpRule.ContainsUser(text)
             ? throw new FormatException("auth_user: cannot be stored in a variable; use %[auth_user] or the condition auth-user directly")
             : new HttpAction.SetVariable(name, call.Template(text));

@@ -181,7 +181,7 @@ internal static class ConditionTable
         var keyword = Aliases.GetValueOrDefault(call.Keyword, call.Keyword);
         if (Entries.FirstOrDefault(each => each.Name == keyword) is not { } entry)
         {
-            // The stage decides which message is read, so HAProxy's req.hdr and res.hdr are both hdr.
+            // The rule's stage selects the request or the response, so "hdr" is suggested for HAProxy's req.hdr and res.hdr.
             throw RuleErrors.Suggestion(call.Word.Split('.')[^1], Spellings()) is { } suggestion
                 ? new FormatException($"{call.Word}: unknown condition{suggestion}")
                 : new KeywordException(call.Word, "condition", Entries);

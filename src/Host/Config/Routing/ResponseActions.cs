@@ -6,7 +6,7 @@ namespace HaActors.Host.Config.Routing;
 /// <summary>Parses the actions that respond in place of a server. Each returns null if the call does not fit its syntax.</summary>
 internal static class ResponseActions
 {
-    // A text is sent in one buffer with its head.
+    // The body must fit in one buffer together with the response headers.
     private const int MaxTextLength = 8000;
 
     public static HttpAction? Deny(ActionCall call) => call.Arguments switch

@@ -4,7 +4,7 @@ using HaActors.Net.Syntax;
 
 namespace HaActors.Host.Config.Routing;
 
-/// <summary>Words the errors of rules, conditions and log formats.</summary>
+/// <summary>Builds the error messages for rules, conditions and log formats.</summary>
 internal static class RuleErrors
 {
     /// <summary>Runs a parser and reports its error against a value.</summary>

@@ -20,7 +20,7 @@ internal static partial class RuleTokenizer
     /// <summary>The index of the <c>if</c> or <c>unless</c> that starts a rule's condition, or the number of words.</summary>
     public static int FindCondition(Match[] words)
     {
-        // Both words may also be arguments of the action, or values inside braces.
+        // "if" and "unless" may also occur as arguments of the action, or as values inside braces.
         var found = words.Length;
         for (var i = 0; i < words.Length && !(found < i && OpensBrace(words[i])); i++)
         {

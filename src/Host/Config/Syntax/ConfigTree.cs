@@ -57,7 +57,7 @@ internal static class ConfigTree
         }
         catch (Exception e) when (e is HoconException or HoconParserException or FormatException or InvalidCastException)
         {
-            // Hocon 2.0.4 appends the path, which holds the value if '=' was forgotten, and a line that ignores includes.
+            // Strips Hocon 2.0.4's suffix: its path contains the value if '=' was forgotten, and its line number ignores includes.
             errors.Add(SyntaxError(text, (e as HoconParserException)?.LineNumber ?? 0, e.Message.Split(" At path '")[0]));
             return null;
         }

@@ -160,7 +160,7 @@ internal sealed class HoconScanner
     }
 
     /// <summary>Skips a value; an object in it is entered, so that its keys are found as well.</summary>
-    /// <returns>Whether it has neither an object to merge nor a reference.</returns>
+    /// <returns>True if the value contains neither an object to merge nor a substitution.</returns>
     private bool Value(ImmutableArray<string> path)
     {
         var depth = 0;

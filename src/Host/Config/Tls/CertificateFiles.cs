@@ -13,8 +13,8 @@ internal static class CertificateFiles
     private const string CertbotChain = "fullchain.pem", CertbotKey = "privkey.pem";
 
     /// <summary>
-    /// Expands a folder to its *.pem files in name order, like HAProxy's crt. One of certbot's folders stands for its chain, and the live
-    /// folder above them for all of their chains.
+    /// Expands a folder to its *.pem files in name order, like HAProxy's crt. A certbot certificate folder expands to its chain file, and
+    /// certbot's "live" folder to the chain files of all its subfolders.
     /// </summary>
     public static IEnumerable<ConfigScalar> Expand(ConfigReadContext reading, ConfigScalar file)
     {
@@ -107,7 +107,7 @@ internal static class CertificateFiles
             ? chain
             : null;
 
-    // The first two are HAProxy's ssl-load-extra-files and ssl-load-extra-del-ext.
+    // Looks for the key file next to the chain. The first two names follow HAProxy's ssl-load-extra-files and ssl-load-extra-del-ext.
     private static ConfigScalar? KeyNextTo(ConfigScalar chain)
     {
         string[] candidates =
@@ -115,7 +115,7 @@ internal static class CertificateFiles
         return Array.Find(candidates, File.Exists) is { } found ? chain with { Text = found } : null;
     }
 
-    // All chains in a live folder have the same file name.
+    // All of certbot's chain files have the same name, so they are identified by their folder.
     private static string DistinctName(string file) =>
         Path.GetFileName(Path.GetFileName(file) == CertbotChain ? Path.GetDirectoryName(file)! : file);
 }

@@ -47,7 +47,7 @@ internal static class ClientAuthReader
         foreach (var (_, block) in tls.Entries("client-auth"))
         {
             var entry = tls.DefaultsFor(block);
-            // Never inherited: an entry below "client-verify = none" or "optional" is there to protect its names.
+            // client-verify is not inherited: an entry exists to protect its host names, even if the tls block has "none" or "optional".
             var verify = entry.Own("client-verify") is null ? Verify.Required : entry.Choice("client-verify", Modes);
             var (ca, crl) = Files(entry);
             if (ca is null && verify != Verify.None)

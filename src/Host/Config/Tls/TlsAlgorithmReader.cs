@@ -18,7 +18,7 @@ internal static class TlsAlgorithmReader
     /// <param name="key">The configuration key of the list.</param>
     public static bool IsKnown(string key, string name) => IsCipherOperator(key, name) || IsSupported(key, name);
 
-    // They remove or reorder ciphers, and select none themselves.
+    // Operators remove or reorder ciphers, and select none themselves.
     private static bool IsCipherOperator(string key, string name) => key == "ciphers" && name[0] is '!' or '-' or '+' or '@';
 
     private static bool IsSupported(string key, string list) => TlsValidation.IsSupported(key switch

@@ -165,8 +165,8 @@ internal static class VipReader
     }
 
     /// <summary>
-    /// Checks only CARP's limit, which is the longest. The validator checks the protocol's own limits, because a password in vip-defaults
-    /// may apply to only some VIPs.
+    /// Reads the password and checks only CARP's length limit, which is the highest. The validator checks each protocol's own limit,
+    /// because a password in vip-defaults may apply to only some VIPs.
     /// </summary>
     private static Password? Password(Section section)
     {

@@ -37,7 +37,7 @@ internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, Ev
         }
         catch (OperationCanceledException)
         {
-            // The viewer has left, or the node stops.
+            // The viewer has disconnected, or the node is stopping.
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider ti
         }
         catch (OperationCanceledException)
         {
-            // The node stops.
+            // The node is stopping.
         }
     }
 
