@@ -52,7 +52,7 @@ try
                   proxy [SCENARIO...] [--rounds N] [--seconds N]
                                                      a node vs. HAProxy, nginx and a bare relay: CPU time, latencies, memory; SCENARIO filters by
                                                      a part of the name (tcp, http, h2, tls, site, idle) or adds one ("2 cores", limit, steady)
-                  first-minute                       CPU time and latency of a node under load, from the moment that it listens
+                  first-minute                       CPU time and latency of a node under load, from the moment that it serves
                   failover [--trials N] [--only TEXT]  the outage when an owner fails or returns, vs. keepalived and ucarp: ten
                                                      trials, or N; TEXT filters by fault or contender; status 1 if a target is missed
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target

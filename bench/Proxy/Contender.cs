@@ -32,7 +32,7 @@ internal sealed class Contender : IDisposable
         _process.ErrorDataReceived += (_, line) => _output += line.Data + "\n";
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
-        AwaitListening();
+        AwaitService();
     }
 
     public string Name { get; }
@@ -114,28 +114,33 @@ internal sealed class Contender : IDisposable
         return threads;
     }
 
-    private void AwaitListening()
+    private void AwaitService()
     {
         var waited = Stopwatch.StartNew();
-        while (!_services.All(service => Accepts(EndpointOf(service))))
+        while (!_services.All(service => IsReady(EndpointOf(service), sendsRequest: service is Service.Tcp or Service.Http)))
         {
             if (_process.HasExited || waited.Elapsed > StartTimeout)
             {
                 Tools.Stop(_process);
-                throw new BenchException($"{Name} does not listen: {_output.Trim()}");
+                throw new BenchException($"{Name} does not serve: {_output.Trim()}");
             }
 
             Thread.Sleep(20);
         }
     }
 
-    private static bool Accepts(IPEndPoint endpoint)
+    // A node listens before its servers are up, so only a response shows that it is ready.
+    private static bool IsReady(IPEndPoint endpoint, bool sendsRequest)
     {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = (int)StartTimeout.TotalMilliseconds };
         try
         {
             socket.Connect(endpoint);
-            return true;
+            if (!sendsRequest)
+                return true;
+            socket.Send("GET /100 HTTP/1.1\r\nHost: bench.test\r\n\r\n"u8);
+            var response = new byte[4096];
+            return response.AsSpan(0, socket.Receive(response)).StartsWith("HTTP/1.1 200"u8);
         }
         catch (SocketException)
         {

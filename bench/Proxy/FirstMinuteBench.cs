@@ -1,7 +1,7 @@
 namespace HaActors.Bench.Proxy;
 
 /// <summary>
-/// Measures a node from the moment that it listens, while the runtime recompiles its hot methods. The node has one core, so the compiler
+/// Measures a node from the moment that it serves, while the runtime recompiles its hot methods. The node has one core, so the compiler
 /// competes with the event loop. The load is the site of the proxy benchmark at a fixed rate.
 /// </summary>
 internal static class FirstMinuteBench

@@ -49,6 +49,10 @@ internal static class IdleConnections
             Open(clients, target, count, request);
             return (double)(proxy.Memory() - before) / (count - (count / 20));
         }
+        catch (SocketException e)
+        {
+            throw new BenchException($"{proxy.Name} at {target}, with {clients.Count} of {count} connections open: {e.Message}");
+        }
         finally
         {
             foreach (var client in clients)
