@@ -57,9 +57,7 @@ internal static class NamedSchedules
         // h2 owns every address and keeps advertising, but receives nothing.
         Named("deaf-owner", 2, new Round(
             Command("h2", new Drain("h1"), "yes", 0),
-            new Step(new OneWayPartition(["h2"], Direction.Inbound), 3, 4)),
-            // h1 takes over from the frozen h2 and then returns the addresses, and h2 notices neither event.
-            new Round(new Step(new OneWayPartition(["h2"], Direction.Inbound), 0, 2.5), new Step(new Freeze("h2"), 0.3, 0.5))),
+            new Step(new OneWayPartition(["h2"], Direction.Inbound), 3, 4))),
     }.ToDictionary();
 
     private static KeyValuePair<string, Schedule> Named(string name, int nodes, params Round[] rounds) =>
