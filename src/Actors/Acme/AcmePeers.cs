@@ -4,11 +4,16 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Acme;
 
 /// <summary>
-/// This node's view of its peers, which decides whether it may order a certificate. No cluster-wide lock is used, so none can go stale.
+/// This node's view of its peers, which decides whether this node may order a certificate. Ordering uses no cluster-wide lock, so a failed
+/// node cannot leave a stale lock behind.
 /// </summary>
-/// <param name="Digests">By the name of each reachable peer; null until the peer has sent one.</param>
-/// <param name="OrderDelay">How long to wait for missing nodes, which may have the certificate or be ordering it. 0 in a majority.</param>
-/// <param name="Since"><see cref="TimeProvider.GetTimestamp"/> when that wait began.</param>
+/// <param name="Digests">
+/// The summary of each reachable peer's ACME table, by node name. A value is null until that peer has sent its summary.
+/// </param>
+/// <param name="OrderDelay">
+/// How long to wait for missing nodes, which may have the certificate or be ordering it. Zero if this node is part of a majority.
+/// </param>
+/// <param name="Since">When the wait for missing nodes began, from <see cref="TimeProvider.GetTimestamp"/>.</param>
 public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests, TimeSpan OrderDelay, long Since)
 {
     /// <summary>The view before the actors have started.</summary>

@@ -46,14 +46,16 @@ public sealed class AcmeTable(TimeProvider time)
 
     public T? Find<T>(string id) where T : AcmeEntry => (T?)_entries.GetValueOrDefault((typeof(T), id));
 
-    /// <summary>The renewal of the current certificate; a blank one if none has begun.</summary>
+    /// <summary>Returns the progress towards renewing the current certificate, or an empty record if no renewal has begun.</summary>
     public AcmeRenewal RenewalOf(string id)
     {
         var current = Find<AcmeCertificate>(id)?.Stamp ?? 0;
         return Find<AcmeRenewal>(id) is { } renewal && renewal.Replaces == current ? renewal : new AcmeRenewal(id, current, []);
     }
 
-    /// <summary>Replaces an entry, even if the clock of its previous author is ahead. Returns it with its stamp.</summary>
+    /// <summary>
+    /// Replaces an entry, even if the clock of the node that wrote the old entry is ahead. Returns the new entry with its timestamp.
+    /// </summary>
     public T Write<T>(T entry, string node) where T : AcmeEntry
     {
         lock (_lock)

@@ -79,7 +79,7 @@ internal sealed class AdminActor : ReceiveActor
 
     private Observation Observe(ClusterSnapshot snapshot) => new(_settings, snapshot, _status.Wire.Current, _time);
 
-    // Snapshots arrive at least once a second, so a request whose reply was lost is sent again here.
+    // Cluster snapshots arrive at least once a second, so this handler also serves as the retry timer for requests that got no reply.
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
         _snapshot = snapshot;

@@ -155,7 +155,7 @@ internal static class ClusterTables
         settings.Node.Weight,
         snapshot?.Reports.GetValueOrDefault(settings.Node.Name)?.Owned.Length ?? 0);
 
-    // A down node keeps its last counter values, for consumers that sum them.
+    // Builds the row of a node that is down. The row keeps the node's last counter values, so that sums over all nodes do not drop.
     private static AdminMessages.NodeRow DownNodeRow(ClusterSnapshot snapshot, Absence lost)
     {
         var last = snapshot.LastReports.GetValueOrDefault(lost.Node);

@@ -21,7 +21,7 @@ public sealed class EventTally
     private readonly ConcurrentDictionary<(string Area, string Kind, string Reason), long> _counts = new();
 
     /// <summary>Increments a counter.</summary>
-    /// <param name="area">A constant, as is <paramref name="kind"/>.</param>
+    /// <param name="area">Must be a constant string, and so must <paramref name="kind"/>.</param>
     /// <param name="reason">The cause; truncated to 80 characters.</param>
     public void Increment(string area, string kind, string reason)
     {

@@ -106,7 +106,7 @@ internal sealed class CatalogComparison
         var established = missing.ToDictionary(pair => pair.Key, pair => pair.Value.Count(IsEstablished));
         foreach (var (node, items) in missing.Where(pair => pair.Value.Count > 0))
         {
-            // If every node lacks something, the nodes that lack the fewest established items can still own the VIP.
+            // If every node lacks something, the nodes that lack the fewest established items (see IsEstablished) can still own the VIP.
             _gaps[(node, vip)] = new Gap(NameList.Of(items.Select(item => item.Text)), established[node] > established.Values.Min());
         }
 

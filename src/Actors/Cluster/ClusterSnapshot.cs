@@ -32,10 +32,14 @@ public sealed record ClusterSnapshot(
     /// <summary>The state set by operator commands.</summary>
     public OperatorIntent Intent { get; init; } = OperatorIntent.Empty;
 
-    /// <summary>The drains that the plan follows or, without a plan, that the next one will follow.</summary>
+    /// <summary>
+    /// The drained nodes according to the active placement plan. Before the first plan, the nodes that operators have drained.
+    /// </summary>
     public ImmutableSortedSet<string> Drains => Plan.Epoch > 0 ? Plan.Drains : Intent.Drains;
 
-    /// <summary>The pinned node by VIP, from the same source as <see cref="Drains"/>.</summary>
+    /// <summary>
+    /// The node that each VIP is pinned to, by VIP name. Like <see cref="Drains"/>, it comes from the active plan if there is one.
+    /// </summary>
     public ImmutableSortedDictionary<string, string> Pins => Plan.Epoch > 0 ? Plan.Pins : Intent.Pins;
 
     /// <summary>The former members.</summary>
@@ -107,7 +111,7 @@ public sealed record ClusterSnapshot(
     /// </summary>
     public ImmutableDictionary<string, string> Owners()
     {
-        // A "with" copy also copies this field, although its reports may differ.
+        // A record's "with" expression copies this cache too, so use the cache only if it was built for this very snapshot.
         if (_owners is { } known && ReferenceEquals(known.Of, this))
             return known.ByVip;
 
@@ -154,13 +158,17 @@ public sealed record ClusterSnapshot(
     public RouteStatus? RouteOf(string vip, string? node) =>
         node is null ? null : Reports.GetValueOrDefault(node)?.Routes?.FirstOrDefault(route => route.Vip == vip);
 
-    /// <summary>Whether the VIP's provider has confirmed the route to another owner, and no claim of this node can undo that.</summary>
+    /// <summary>
+    /// True if the hosting provider has confirmed that it routes the VIP to another node, and the given node has no API request in progress
+    /// that could move the route back.
+    /// </summary>
     public bool IsRoutedAwayFrom(string vip, string node) =>
         RouteOf(vip, node)?.HasLateClaim != true
         && Reports.Keys.Any(other => other != node && HasCurrentReport(other) && RouteOf(vip, other)?.IsRouted == true);
 
     /// <summary>
-    /// Whether every reachable member has reported and none has a newer plan. The snapshot is then complete enough to make or apply a plan.
+    /// True if every reachable member has sent a report and no member has a newer placement plan. The snapshot is then complete enough to
+    /// make or apply a plan.
     /// </summary>
     public bool IsSettled() =>
         View.Nodes.Values.All(node => !node.IsUp || !node.Reachable || HasReported(node))
@@ -197,8 +205,8 @@ public sealed record ClusterSnapshot(
         };
     }
 
-    // Messages of one incarnation are ordered by version. A message of another incarnation replaces the stored one, unless the stored one
-    // is from the incarnation that is currently a member.
+    // Messages from one run of a node's actor system (an incarnation) are ordered by version. A message from another incarnation replaces
+    // the stored message, unless the stored one is from the incarnation that is currently a cluster member.
     private bool IsNewer(string node, long incarnation, long version, long knownIncarnation, long knownVersion) =>
         incarnation == knownIncarnation
             ? version > knownVersion

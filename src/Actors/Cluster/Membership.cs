@@ -10,14 +10,16 @@ namespace HaActors.Actors.Cluster;
 /// <summary>The cluster members as one node sees them, by node name. Members without a name role are not HaActors nodes.</summary>
 /// <param name="Leader">The leader's address, or null if there is no leader.</param>
 /// <param name="Self">This node's address.</param>
-/// <param name="Nodes">One entry per name. Of two incarnations, the live one is used.</param>
+/// <param name="Nodes">One entry per node name. If a restarted node is listed twice, the entry of its running actor system is used.</param>
 public sealed record Membership(
     Address? Leader, Address Self, ImmutableSortedDictionary<string, NodeMember> Nodes) : INodeMessage
 {
     /// <summary>Prefix of the member role that carries the node's name, as in <c>ha-node-h1</c>.</summary>
     public const string RolePrefix = "ha-node-";
 
-    /// <summary>Role of the members that replicate operator intent. Release 0.1 does not have it.</summary>
+    /// <summary>
+    /// The cluster role of the members that replicate the state set by operator commands. Nodes of release 0.1 lack this role.
+    /// </summary>
     public const string IntentRole = "ha-intent";
 
     /// <summary>The version of the cluster protocol, announced as <c>akka.cluster.app-version</c>. Release 0.1 announces 0.1.0.</summary>

@@ -18,14 +18,18 @@ public sealed class OutsideNodes
         set => _arePresent = value;
     }
 
-    /// <summary>Seed hosts that report that no node runs there, for example before their migration from keepalived.</summary>
+    /// <summary>
+    /// The seed hosts that are known to run no HaActors node, for example because they have not been migrated from keepalived yet.
+    /// </summary>
     public ImmutableHashSet<string> VacantSeeds
     {
         get => _vacantSeeds;
         set => _vacantSeeds = value;
     }
 
-    /// <summary>Whether a seed has replied that it has no cluster yet, so it is about to join this one.</summary>
+    /// <summary>
+    /// True if a seed node has replied that it is not in any cluster yet, which means that it is about to join this cluster.
+    /// </summary>
     public bool AreJoining
     {
         get => _areJoining;

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>Finds the counterpart of an actor on another node: it has the same path there.</summary>
+/// <summary>Addresses the counterpart of an actor on another node. Counterparts have the same actor path on every node.</summary>
 internal static class Peers
 {
     public static ActorSelection OnNode(this IUntypedActorContext context, Address node) => context.ActorSelection(

@@ -25,7 +25,9 @@ internal static class Quorum
             || (snapshot.HasCurrentReport(node.Name) && snapshot.HasReported(node) && (snapshot.Reports[node.Name].Leader ?? name) == name);
     }
 
-    /// <summary>True if the leader that the majority follows has made or adopted the plan, or if this node is that leader.</summary>
+    /// <summary>
+    /// True if the plan was made or adopted by the leader that a majority of nodes follows. Also true if that leader is this node.
+    /// </summary>
     public static bool Endorses(ClusterSnapshot snapshot, Plan plan) =>
         Leader(snapshot) is { } leader
         && (snapshot.View.IsLeader
@@ -52,7 +54,7 @@ internal static class Quorum
     }
 }
 
-/// <summary>See <see cref="Quorum.Share"/>.</summary>
+/// <summary>The fraction of the site's nodes that this node can reach; see <see cref="Quorum.Share"/>.</summary>
 internal enum SiteShare
 {
     Minority,

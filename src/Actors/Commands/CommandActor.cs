@@ -50,7 +50,8 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     private enum Progress
     {
         /// <summary>
-        /// Not written yet. If the leader runs release 0.1, the command waits here until that leader has put it into a plan.
+        /// The command has not been written yet. If the leader runs release 0.1, the command stays in this state until that leader has put
+        /// it into a placement plan.
         /// </summary>
         Unsent,
         Writing,
@@ -89,7 +90,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         SendUnsent();
     }
 
-    // A node of release 0.1 repeats its request until a plan reflects it, and expects no reply.
+    // Executes a command from a node of release 0.1. No reply is sent: that node repeats its request until a plan reflects it.
     private void ExecuteForLegacyNode(IntentCommand command)
     {
         if (_snapshot.View.IsLeader && command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
@@ -97,7 +98,8 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// A request to a leader of release 0.1 is repeated, because that node may be dead or may not know yet that it leads.
+    /// Sends the waiting commands. If the leader runs release 0.1, the request is repeated, because the leader may be dead or may not know
+    /// yet that it is the leader.
     /// </summary>
     private void SendUnsent()
     {

@@ -120,11 +120,12 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         if (Replicas.Any(node => !known.Contains(node.Incarnation)))
             Replicate(Intent.Entries.Values);
 
-        // A peer reports a change sooner than the replicator's timer would.
+        // If a peer's report shows that its operator settings differ, fetch the replicator's pending changes now instead of waiting for its
+        // timer.
         if (snapshot.Reports.Values.Any(report => report.IntentDigest is { } digest && digest != Intent.Digest))
             _replicator.Tell(FlushChanges.Instance);
 
-        // A forgotten node that has returned must be reported as down again if it fails.
+        // If an operator ran "node forget" for this node, clear that mark, so that the node is reported as down again if it fails.
         var self = $"{_view.Self.Host}:{_view.Self.Port}";
         if (_view.SelfIsUp && Intent.Forgotten.FirstOrDefault(absence => absence.Node == _node || absence.Node == self) is { } forgotten)
             WriteUnconfirmed([EntryFor(new IntentValue(new IntentKey(IntentKey.Forgotten, forgotten.Node), ""))]);

@@ -19,10 +19,12 @@ internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<Op
     /// <summary>True if the requested state already applies.</summary>
     public bool IsRedundant { get; init; }
 
-    /// <summary>For a drain or a pin: whether a plan follows the command. Otherwise null.</summary>
+    /// <summary>For a drain or pin command, a test of whether a placement plan reflects the command. Null for other commands.</summary>
     public Func<Plan, bool>? IsFollowedBy { get; init; }
 
-    /// <summary>For a drain or a pin: the message that a leader of release 0.1 needs instead of the values.</summary>
+    /// <summary>
+    /// For a drain or pin command, the message to send to the leader if it runs release 0.1, which does not read the replicated values.
+    /// </summary>
     public IClusterMessage? LegacyRequest { get; init; }
 
     public static IntentCommand Refused(string reason) => new([], _ => reason) { Refusal = reason };

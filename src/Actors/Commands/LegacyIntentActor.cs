@@ -12,7 +12,7 @@ namespace HaActors.Actors.Commands;
 /// </summary>
 internal sealed class LegacyIntentActor : ReceiveActor
 {
-    // The earlier release does not acknowledge records, and loses those that arrive during a reload.
+    // Release 0.1 does not acknowledge records and loses any that arrive while it reloads, so they are resent at this interval.
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(2);
 
     private readonly string _node;

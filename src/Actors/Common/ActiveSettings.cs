@@ -14,7 +14,8 @@ public sealed class ActiveSettings(ServiceSettings start)
     private volatile ServiceSettings? _pending;
 
     /// <summary>
-    /// Settings that the guardian has accepted. They become current when the old actors have stopped, even across a restart.
+    /// Settings of a reload that the guardian has accepted but not applied yet. They become current when the old actors have stopped, even
+    /// if the guardian restarts in between.
     /// </summary>
     public ServiceSettings? Pending
     {
@@ -22,7 +23,9 @@ public sealed class ActiveSettings(ServiceSettings start)
         set => _pending = value;
     }
 
-    /// <summary>Frontends of earlier revisions that still listen until those of the current one do. Used by the guardian only.</summary>
+    /// <summary>
+    /// Frontends that a reload has removed but that keep listening until the new frontends are open. Used by the guardian only.
+    /// </summary>
     internal ImmutableHashSet<string> RemovedFrontends { get; set; } = [];
 
     /// <summary><see cref="Current"/> with the servers that were discovered or changed at run time. Set by the guardian.</summary>

@@ -27,7 +27,7 @@ internal sealed class BackendChildren(IActorContext context)
         context.Stop(context.Unwatch(child));
     }
 
-    /// <param name="others">Further children to stop, regardless of their backend.</param>
+    /// <param name="others">More children to stop, whichever backend they belong to.</param>
     public void Stop(ImmutableHashSet<string> backends, params IEnumerable<IActorRef> others)
     {
         _stopping.UnionWith(_backends.Where(each => backends.Contains(each.Value)).Select(each => each.Key).Concat(others));

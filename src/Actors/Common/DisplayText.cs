@@ -20,7 +20,7 @@ public static class DisplayText
         _ => throw new ArgumentOutOfRangeException(nameof(state), state, "no such VIP state"),
     };
 
-    /// <summary>The operational state, with a change that is still being counted (HAProxy's "UP 1/3" and "DOWN 1/2").</summary>
+    /// <summary>Formats a server's operational state, including a pending rise or fall (HAProxy's "UP 1/3" and "DOWN 1/2").</summary>
     public static string Of(HealthState state) => state switch
     {
         HealthState.Starting => "starting",

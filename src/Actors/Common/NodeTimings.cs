@@ -78,7 +78,10 @@ public sealed record NodeTimings
     /// <summary>How often a node verifies that it can receive packets for spread VIPs.</summary>
     public TimeSpan SpreadRefreshInterval { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The retry interval while it cannot, because its interface may still appear or its address may still be tentative.</summary>
+    /// <summary>
+    /// The retry interval while a node cannot receive packets for a spread VIP. Its interface may still appear, or its IPv6 address may
+    /// still be tentative.
+    /// </summary>
     public TimeSpan SpreadRetryInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -86,13 +89,15 @@ public sealed record NodeTimings
     /// </summary>
     public TimeSpan SpreadCountInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The time after a slot change by which all nodes are assumed to have applied it, regardless of their reports.</summary>
+    /// <summary>
+    /// How long after a spread VIP's hash slots are reassigned all nodes are assumed to have applied the change, whatever they report.
+    /// </summary>
     public TimeSpan SlotSettleTime { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long a silent node is still sent the packets of its connections, and those of its slots until the next holder knows of them. A
-    /// node on a busy machine can appear dead briefly. A dead node may also have held slots in which other nodes have connections, and a
-    /// node unaware of that would reset them.
+    /// How long packets of a spread VIP are still forwarded to a node that has fallen silent. This covers the node's connections, and its
+    /// hash slots until their next holder knows that it has them. There are two reasons: a node on a busy machine can appear dead briefly,
+    /// and a dead node's slots may contain connections of other nodes, which an uninformed new holder would reset.
     /// </summary>
     public TimeSpan SuspicionGrace { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -123,7 +123,8 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
         }
     }
 
-    // The status summary detects a failed backend from the states of its servers, so it would miss a backend without any servers.
+    // Raises a problem for each backend whose discovery found no server. The status summary only looks at server states, so it would miss
+    // such a backend.
     private void ReportEmptyBackends(ServiceSettings settings)
     {
         var empty = settings.Backends.Where(backend => backend is { Discovery: not null, IsDiscoveryPending: false, Servers.IsEmpty: true })

@@ -110,7 +110,8 @@ internal static class ChangeEvents
 
     private static string StateOf(NodeMember node) => node.Reachable ? DisplayText.Of(node.Status) : "unreachable";
 
-    // Null if the VIP is not planned yet. Empty if no node may own it, which also causes an event.
+    // Returns the node that the plan ranks first for the VIP. Null if the VIP is not planned yet. Empty if no node may own the VIP, which
+    // also causes an event.
     private static string? FirstOf(Plan plan, string vip) =>
         plan.Rankings.TryGetValue(vip, out var ranking) ? ranking.Nodes.FirstOrDefault() ?? "" : null;
 

@@ -15,7 +15,8 @@ internal sealed class EventBuffer(int capacity)
     public long Last { get; private set; }
 
     /// <param name="nowUnixMs">
-    /// An event from the future ages from this time, so a peer's wrong clock cannot fill the buffer permanently.
+    /// The current time. An event with a future timestamp is aged from this time, so that a peer's wrong clock cannot fill the buffer
+    /// permanently.
     /// </param>
     public void Add(EventMessages.NodeEvent nodeEvent, long nowUnixMs)
     {

@@ -89,7 +89,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         if (_snapshot is { } before && snapshot.View.IsLeader)
             Record(ChangeEvents.Of(before.View, snapshot.View));
 
-        // A plan made here arrives before the snapshot that contains it.
+        // Keep the newer plan: a plan that this node has made reaches this actor before the snapshot that contains it.
         (_snapshot, _plan) = (snapshot, snapshot.Plan.Supersedes(_plan) ? snapshot.Plan : _plan);
     }
 

@@ -12,7 +12,7 @@ internal sealed class EventRateLimiter
     /// <summary>Limit on the tracked subjects. Further subjects share one bucket per kind.</summary>
     public const int MaxSubjects = 10_000;
 
-    // A flood must not hide a different message about the same subject, so this many different texts pass an empty bucket.
+    // Up to this many different texts per subject bypass the rate limit, so that a flood of one message does not hide another.
     private const int MaxTexts = 8;
 
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(5);

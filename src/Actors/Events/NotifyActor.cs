@@ -43,8 +43,8 @@ internal sealed class NotifyActor : ReceiveActor
     private void OnProgramExited(NotifyOutcome outcome)
     {
         var (subject, key, end) = outcome;
-        // The programs for specific states share one problem, so a later success clears an earlier failure. The general "notify" program
-        // runs in addition to them and has its own problem, so that its success does not hide their failure.
+        // The state-specific notify programs share one status problem, so a later success clears an earlier failure. The general "notify"
+        // program runs in addition and has its own problem, so that its success does not hide a failure of the others.
         var program = key == "notify" ? $"{subject} {key}" : subject;
         if (end.Ok)
         {

@@ -24,7 +24,8 @@ internal sealed class DeltaSelector<T>(Func<T, string> nameOf, Func<T, T, bool> 
         {
             var isSame = _sent.TryGetValue(nameOf(entry), out var sent) && isUnchanged(sent.Entry, entry);
             (isSame ? old : next).Add(entry);
-            // Stores the current instance. The next report probably contains the same one, which avoids a comparison server by server.
+            // Remember this instance of the entry. The next table probably contains the same instance, which can then be compared by
+            // reference instead of server by server.
             if (isSame)
                 _sent[nameOf(entry)] = (entry, sent.Report);
         }

@@ -147,7 +147,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         }
         else if (_snapshot.HasNewerPlan(report))
         {
-            // The peer replies to an outdated report with its plan.
+            // The peer has a newer plan. Send it this node's report: the peer sees the outdated plan in it and replies with its own.
             Sender.Tell(OwnReport());
         }
     }

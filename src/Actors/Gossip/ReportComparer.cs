@@ -11,7 +11,8 @@ namespace HaActors.Actors.Gossip;
 internal static class ReportComparer
 {
     public static bool IsEquivalentTo(this ClusterMessages.NodeReport now, ClusterMessages.NodeReport before) =>
-        // Spread members are not masked. Their tables compare by reference, so a node that has any always counts as changed.
+        // WithoutLists does not clear the spread members. Their tables compare by reference, so the report of a node that serves a spread
+        // VIP always counts as changed.
         WithoutLists(now) == WithoutLists(before)
         && now.FailedBackends.SequenceEqual(before.FailedBackends)
         && now.Owned.SequenceEqual(before.Owned)

@@ -41,7 +41,7 @@ internal sealed class ChildSpec(string name, Lifetime lifetime, Func<ServiceSett
     public Props Props(ServiceSettings settings) => props(settings);
 
     /// <summary>Subscribes to published messages. Their sender is the guardian, so a reply is published in turn.</summary>
-    /// <param name="convert">Makes the message that the child receives instead.</param>
+    /// <param name="convert">Converts the published message to the message that the child receives.</param>
     public ChildSpec Receives<T>(Func<T, object>? convert = null) =>
         Add(new Subscription(typeof(T), KeepsSender: false, convert is null ? null : message => convert((T)message)));
 

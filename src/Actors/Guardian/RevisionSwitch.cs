@@ -18,7 +18,8 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         if (settings.Pending is not { } next)
             return;
 
-        // Set first: if a step below throws, the restarted guardian must not fail in the same way forever.
+        // Make the new settings current first. If a later step throws, the restarted guardian then does not repeat the failing switch
+        // forever.
         var previous = settings.Current;
         (settings.Current, settings.Pending) = (next, null);
         settings.RemovedFrontends = settings.RemovedFrontends.Union(NamesOf(previous)).Except(NamesOf(next));

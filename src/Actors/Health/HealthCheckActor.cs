@@ -21,7 +21,9 @@ internal sealed class HealthCheckActor : ReceiveActor
     private readonly HealthServices _services;
     private readonly ServerCheck? _first;
 
-    /// <param name="latest">Survives a restart of the actor, which must not return to the servers of its first start.</param>
+    /// <param name="latest">
+    /// Holds the current server list. After a restart the actor reads it from here, because its constructor arguments would be outdated.
+    /// </param>
     public HealthCheckActor(StrongBox<SetServers> latest, HealthServices services, bool takesSample)
     {
         _services = services;
@@ -40,7 +42,7 @@ internal sealed class HealthCheckActor : ReceiveActor
     /// <param name="takesSample">True to probe only the first server until a probe fails or <see cref="CheckAll"/> arrives.</param>
     public static Props Props(
         BackendSettings backend, ImmutableArray<CheckedServer> servers, HealthServices services, bool takesSample = false) =>
-        // Not an expression, whose arguments Akka would compile for each of possibly thousands of backends.
+        // Avoid the lambda overload of Props.Create: Akka would compile its arguments for each of possibly thousands of backends.
         Akka.Actor.Props.Create<HealthCheckActor>(new StrongBox<SetServers>(new(backend, servers)), services, takesSample);
 
     protected override void PreStart()
@@ -103,7 +105,7 @@ internal sealed class HealthCheckActor : ReceiveActor
 
     internal sealed record AssignmentChanged(string Server, ProbeAssignment Assignment) : INodeMessage;
 
-    /// <summary>Starts the checks that were deferred in favour of a sample.</summary>
+    /// <summary>Starts the remaining checks of a backend in which only one sample server has been checked since startup.</summary>
     internal sealed class CheckAll : INodeMessage
     {
         public static readonly CheckAll Instance = new();

@@ -97,7 +97,8 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         foreach (var (i, (backend, server)) in agents.Index())
         {
             var props = AgentActor.Props(backend, server, _services, StartOf(i, agents.Count, server.Health.Agent!.Inter));
-            // Backend names contain no dots. The number is needed while the actor for a server's previous address stops.
+            // Backend names contain no dots, so the actor name is unambiguous. The counter keeps it unique while the actor for the server's
+            // previous address is still stopping.
             _agents[(backend, server.Identity())] = _children.Start(props, $"{backend}.agent-{server.Name}.{++_agentsStarted}", backend);
         }
     }
@@ -176,7 +177,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     {
         if (Timers.IsTimerActive(nameof(CheckAll)))
         {
-            // Until all VIPs have owners, peer results are deferred like local checks, because processing them costs as much.
+            // Until all VIPs have owners, check results from peers are deferred like local checks, because they cost as much to process.
             if (snapshot.Owners().Count + snapshot.ExternalMasters().Count < _settings.Vips.Length)
                 return;
             CheckAll();

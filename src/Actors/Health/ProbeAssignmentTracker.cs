@@ -8,8 +8,8 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// Derives changes in probe assignments and peer results from each cluster snapshot. For a check that all nodes run, peer results matter
-/// only until this node has its own.
+/// Works out from each cluster snapshot which servers this node must probe and which check results of its peers have changed. If all nodes
+/// probe a server, the peers' results matter only until this node has a result of its own.
 /// </summary>
 internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
 {
@@ -66,11 +66,12 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
             _probers.Clear();
         }
 
-        // As at startup: there are no peers to rely on, and every check still has its initial assignment.
+        // Nothing to do if this node is alone, as at startup, and every check still has its initial assignment.
         if (_sent.Count == 0 && nodes.All(node => node == _self))
             yield break;
 
-        // Cached, because all nodes probe most servers of a large site and snapshots arrive several times a second.
+        // Cache the list of servers whose assignment can still change. It is short on a large site, where all nodes probe most servers, and
+        // snapshots arrive several times a second.
         var undecided = _undecided ??= [.. _servers.Where(server => server.ProbedBy > 0 || !_withLocalResult.Contains(server.Name))];
         foreach (var (name, address, probedBy) in undecided)
         {

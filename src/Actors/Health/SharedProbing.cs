@@ -36,7 +36,7 @@ internal static class SharedProbing
         foreach (var node in probers.Where(node => node != self && snapshot.HasCurrentReport(node)))
         {
             var health = snapshot.Health.Of(node, server.Backend, server.Server);
-            // A node that reports no probe code is itself relying on peers.
+            // A result without a probe code was itself copied from other nodes, so it does not count.
             if (health is null || (health.Address ?? address) != address || health.Check == nameof(ProbeCode.Unknown)
                 || DisplayText.ParseHealthState(health.State) is not { } state || state == HealthState.Starting)
             {

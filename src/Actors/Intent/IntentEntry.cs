@@ -12,13 +12,14 @@ namespace HaActors.Actors.Intent;
 /// <param name="Stamp">Milliseconds since 1970, and always greater than the stamp of the value that the writer replaced.</param>
 /// <param name="Node">The node that received the command.</param>
 /// <param name="Seen">
-/// For each node, the latest write that the writer knew of. Distinguishes a replaced value from a conflicting one.
+/// For each node, the latest write to this key that the writer had seen. It shows whether this entry deliberately replaces another value or
+/// conflicts with it.
 /// </param>
 public sealed record IntentEntry(string Kind, string Subject, string Value, long Stamp, string Node, ImmutableArray<IntentWrite> Seen)
 {
     private const int MaxTextLength = 300;
 
-    // Exceeds the number of nodes in a cluster, unless node names change often. Above this limit the oldest writers are dropped.
+    // The limit on the nodes in Seen; the oldest are dropped first. A cluster only reaches it if its node names change often.
     private const int MaxSeen = 16;
 
     [JsonIgnore]
@@ -44,7 +45,7 @@ public sealed record IntentEntry(string Kind, string Subject, string Value, long
         _ => true,
     };
 
-    /// <summary>The entry that replaces <paramref name="previous"/>, even if this node's clock is behind.</summary>
+    /// <summary>Creates the entry that supersedes <paramref name="previous"/>, even if this node's clock is behind.</summary>
     public static IntentEntry After(IntentEntry? previous, IntentKey key, string value, long nowUnixMs, string node)
     {
         ImmutableArray<IntentWrite> seen = previous is null

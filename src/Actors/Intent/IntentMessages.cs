@@ -18,5 +18,7 @@ internal static class IntentMessages
 }
 
 /// <summary>A new value for a key. An empty value removes the setting.</summary>
-/// <param name="MinStamp">Lower bound for the entry's stamp, for a value that has to outrank something else.</param>
+/// <param name="MinStamp">
+/// A lower bound for the entry's timestamp. "node forget" uses it so that its entry is later than the node's recorded failure.
+/// </param>
 internal sealed record IntentValue(IntentKey Key, string Value, long MinStamp = 0);

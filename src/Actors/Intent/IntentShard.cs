@@ -6,8 +6,8 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Intent;
 
 /// <summary>
-/// A part of the operator intent as a CRDT for Akka.DistributedData, which sends each value whole. Akka's own maps are not used because
-/// their version vectors name actor systems, which do not survive a restart, and because they cannot report a conflict.
+/// One shard of the state set by operator commands, as a CRDT for Akka.DistributedData, which always sends a value whole. Akka's own map
+/// types are not used: their version vectors identify actor systems, which do not survive a restart, and they cannot report a conflict.
 /// </summary>
 internal sealed record IntentShard(ImmutableSortedDictionary<IntentKey, IntentEntry> Entries)
     : IReplicatedData<IntentShard>, IClusterMessage

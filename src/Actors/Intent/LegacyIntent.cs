@@ -10,7 +10,8 @@ namespace HaActors.Actors.Intent;
 /// </summary>
 internal static class LegacyIntent
 {
-    // The stamp of the last imported plan. Without it, an old plan that is still current would undo later commands.
+    // The key that records the last plan imported from release 0.1. Without it, that plan would be imported again while it is active, and
+    // would undo later commands.
     private static readonly IntentKey Marker = new(IntentKey.ImportedPlan, "");
 
     public static bool NeedsImport(OperatorIntent intent, Plan plan) =>
@@ -20,8 +21,8 @@ internal static class LegacyIntent
             || plan.Stamp.IsLaterThan(new PlanStamp(originNumber, epochNumber, leader)));
 
     /// <summary>
-    /// Returns the entries that import the plan's drains and pins into the intent. The first plan imported from an origin only adds
-    /// entries: a node that started alone, without knowing any command, may have made it.
+    /// Returns the entries that import the drains and pins of a release 0.1 plan. The first import from a series of plans only adds entries
+    /// and removes none, because that plan may come from a node that started alone and knew of no commands.
     /// </summary>
     public static ImmutableArray<IntentEntry> FromPlan(OperatorIntent intent, Plan plan, DateTimeOffset now, string node)
     {

@@ -6,8 +6,8 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Intent;
 
 /// <summary>
-/// Everything that operators have commanded and that holds until they command otherwise. Immutable. Merging is commutative, associative
-/// and idempotent, and works key by key.
+/// The state set by operator commands, such as drains, pins and server weights. It lasts until another command changes it. Immutable.
+/// Merging is commutative, associative and idempotent, and works key by key.
 /// </summary>
 public sealed class OperatorIntent : INodeMessage
 {

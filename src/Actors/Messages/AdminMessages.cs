@@ -88,7 +88,9 @@ public static class AdminMessages
     public sealed record WhatIfTable(ImmutableArray<WhatIfRow> Rows, string? Failure) : INodeMessage;
 
     /// <summary>A VIP that would change owner.</summary>
-    /// <param name="How">wire: its runner-up takes over immediately. plan: a new plan moves it.</param>
+    /// <param name="How">
+    /// "wire" if the next node in the VIP's ranking takes over immediately, "plan" if a new placement plan moves the VIP.
+    /// </param>
     public sealed record WhatIfRow(string Vip, string From, string To, string How, string Reason);
 
     /// <summary>Sets the admin state or weight of a server on all nodes. The reply is <see cref="ChangeResult"/>.</summary>
@@ -104,7 +106,8 @@ public static class AdminMessages
     public sealed record GetFrontendAdminState(string Frontend) : IIntentQuery;
 
     /// <summary>
-    /// The reply to <see cref="GetFrontendAdminState"/>; ready if no state was set. The counters show the state only later.
+    /// The reply to <see cref="GetFrontendAdminState"/>. The state is "ready" if none was set. It is more current than the traffic
+    /// counters, which show a change only later.
     /// </summary>
     public sealed record FrontendAdminState(AdminState State) : INodeMessage;
 
@@ -274,11 +277,12 @@ public static class AdminMessages
         /// <summary>Open and total sessions by node: <c>h1:3/120 h2:0/88</c>.</summary>
         public string PerNode { get; init; } = "";
 
-        /// <summary>When this node last saw it come up or go down, UTC, ISO 8601 to the millisecond.</summary>
+        /// <summary>When this node last saw the server come up or go down, in UTC, ISO 8601 with milliseconds.</summary>
         public string Since { get; init; } = "";
 
         /// <summary>
-        /// How often this node saw it go down or into maintenance, and how many of its own probes failed while it was up.
+        /// How often this node saw the server go down or into maintenance, and how many of this node's probes failed while the server was
+        /// up.
         /// </summary>
         public int Downs { get; init; }
         public long FailedChecks { get; init; }

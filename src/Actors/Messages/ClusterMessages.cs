@@ -58,7 +58,8 @@ public static class ClusterMessages
         public ImmutableArray<SpreadMember>? Seats { get; init; }
 
         /// <summary>
-        /// VIPs whose connections the node continues, or is about to continue, to serve after a planned move. Null from an earlier version.
+        /// The VIPs whose existing connections the node still serves, or is about to, after a planned move to another node. Null from a
+        /// node of an earlier version.
         /// </summary>
         public ImmutableArray<string>? Kept { get; init; }
 
@@ -68,7 +69,10 @@ public static class ClusterMessages
         /// <summary>Problems that components of the node have raised. Null: none, or the node is of an earlier version.</summary>
         public ImmutableArray<StatusMessages.ReportedProblem>? Problems { get; init; }
 
-        /// <summary>What the node observes on the wire. Null: the node is of an earlier version; likewise the hashes.</summary>
+        /// <summary>
+        /// The heartbeats and address conflicts that the node sees on the network. Null from a node of an earlier version, which also sends
+        /// no configuration or catalog hash.
+        /// </summary>
         public StatusMessages.WireReport? Observed { get; init; }
 
         /// <summary><see cref="Net.Model.ConfigFingerprint.Hash"/> of its configuration.</summary>
@@ -121,10 +125,16 @@ public static class ClusterMessages
         /// <summary>The node's open connections to the VIP.</summary>
         public int Connections { get; init; }
 
-        /// <summary>By peer, an ID for the last time this node suspected it of being dead. Null if it has never suspected any.</summary>
+        /// <summary>
+        /// The ID of the last occasion on which this node suspected each peer of being dead, by peer name. Null if it has never suspected
+        /// any.
+        /// </summary>
         public ImmutableDictionary<string, long>? Doubts { get; init; }
 
-        /// <summary>By peer, the ID of that peer's last suspicion of this node that this node has applied.</summary>
+        /// <summary>
+        /// Acknowledges the peers' suspicions that this node was dead: by peer name, the ID of the last suspicion that this node has
+        /// applied.
+        /// </summary>
         public ImmutableDictionary<string, long>? HeardDoubts { get; init; }
 
         /// <summary>Returns null if the received values are not a valid address.</summary>
@@ -154,7 +164,7 @@ public static class ClusterMessages
     /// <param name="Rest">The number of pages that follow.</param>
     public readonly record struct Piece(int Number, int Rest)
     {
-        // Keeps a peer from exhausting memory. Even with the smallest pages, this is more servers than a backend has.
+        // The page limit keeps a peer from exhausting memory. Even with the smallest pages, it allows more servers than any backend has.
         private const int MaxPages = 1000;
 
         /// <summary>Whether the values are in range.</summary>
@@ -195,7 +205,7 @@ public static class ClusterMessages
     public sealed record BansTaken(long Number) : IClusterMessage;
 
     /// <summary>Stick entries, in the protocol of release 0.1. See <c>LegacyProtocol</c>.</summary>
-    /// <param name="Servers">Named once, because entries are many.</param>
+    /// <param name="Servers">The server names. Entries refer to them by index, so that each name is sent only once.</param>
     public sealed record StickBatch(string Backend, ImmutableArray<string> Servers, ImmutableArray<StickBinding> Entries) : IClusterMessage
     {
         /// <summary>Whether every entry names a server.</summary>
@@ -231,7 +241,9 @@ public static class ClusterMessages
         /// <inheritdoc cref="HealthReport.Piece"/>
         public Piece Piece { get; init; }
 
-        /// <summary>When the node's process started counting, by its clock. Distinguishes its processes.</summary>
+        /// <summary>
+        /// When the node's process started counting, by the node's clock. A different value shows that the process has restarted.
+        /// </summary>
         public long Began { get; init; }
     }
 
@@ -279,7 +291,7 @@ public static class ClusterMessages
     /// <summary>Asks the planner of the leader to forget the pin of a VIP.</summary>
     public sealed record UnpinVip(string Vip) : IClusterMessage;
 
-    /// <summary>Asks the planner of the leader to empty a node, or to let it have VIPs again.</summary>
+    /// <summary>Asks the leader's planner to move all VIPs off a node, or to let the node own VIPs again.</summary>
     public sealed record DrainNode(string Node, bool Drain) : IClusterMessage;
 
     /// <summary>Asks the guardian of any node, member or not, for <see cref="ClusterHere"/>.</summary>

@@ -4,8 +4,9 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Messages;
 
 /// <summary>
-/// The protocol for a planned move between two nodes. The new owner sends a request to the current owner, which first ensures that it can
-/// still receive. The new owner then redirects the packets of existing connections to it, and only then takes the address.
+/// The messages for a planned move of a VIP that keeps its connections open. First, the new owner sends a request to the current owner. The
+/// current owner makes sure that it can still receive the VIP's packets after the move, and replies. The new owner then sets up forwarding
+/// of existing connections to the old owner, and only then takes the address.
 /// </summary>
 public static class HandoverMessages
 {
@@ -15,7 +16,7 @@ public static class HandoverMessages
     /// </summary>
     public sealed record OfferVip(string Vip, string Owner) : IClusterMessage;
 
-    /// <summary>The new owner is ready, or there is nothing to wait for.</summary>
+    /// <summary>Tells the owner that it can release the VIP: the new owner is ready, or needs no preparation.</summary>
     public sealed record OfferTaken(string Vip, string Taker) : IClusterMessage
     {
         /// <summary>True if the node declines because it is stopping too. Nodes of an earlier version neither send nor read it.</summary>
@@ -26,7 +27,10 @@ public static class HandoverMessages
     /// <param name="Attempt">The requester's attempt number, echoed in replies.</param>
     public sealed record AskHandOver(string Vip, long Attempt, string Taker) : IClusterMessage;
 
-    /// <summary>From the current owner to the new owner: whether it keeps its connections, and how to reach it.</summary>
+    /// <summary>
+    /// The current owner's reply to the new owner: whether the current owner keeps serving its connections, and where to forward their
+    /// packets.
+    /// </summary>
     /// <param name="Attempt">
     /// <see cref="Unsolicited"/> if the owner is outside the cluster and notifies the new owner without a request. The reply is then
     /// <see cref="OfferTaken"/>.
@@ -41,24 +45,26 @@ public static class HandoverMessages
         public bool IsNotOwner { get; init; }
     }
 
-    /// <summary>Broadcast: this node has become the owner.</summary>
-    /// <param name="Next">Where it forwards unknown connections from earlier moves, or null.</param>
+    /// <summary>Sent to all peers when the sender has become the VIP's owner.</summary>
+    /// <param name="Next">The earlier owner to which the sender forwards packets of connections that it does not know, or null.</param>
     public sealed record VipTaken(string Vip, string Taker, NodeRoute? Next) : IClusterMessage;
 
-    /// <summary>Broadcast: this node has no more connections to the VIP.</summary>
-    /// <param name="Next">Where it forwarded unknown connections, or null.</param>
+    /// <summary>Sent to all peers when the sender, a previous owner of the VIP, has no more connections to it.</summary>
+    /// <param name="Next">
+    /// The earlier owner to which the sender was forwarding packets of connections that it did not know, or null.
+    /// </param>
     public sealed record KeepingEnded(string Vip, string Keeper, NodeRoute? Next) : IClusterMessage;
 
     /// <summary>
-    /// From the VIP actor: this node ranks first and requests permission to take the VIP. The reply is <see cref="MayTake"/>, within
-    /// seconds unless the owner must be awaited.
+    /// Sent by the VIP actor when the plan ranks this node first, to request permission to take the VIP. The reply is
+    /// <see cref="MayTake"/>. It arrives within seconds, unless this node must first wait to learn the current owner.
     /// </summary>
     /// <param name="AwaitOwner">
     /// True if the node was off the network and may not know the current owner yet, so an unknown owner does not mean that there is none.
     /// </param>
     public sealed record PrepareToTake(string Vip, bool AwaitOwner) : INodeMessage;
 
-    /// <summary>The preparation has ended.</summary>
+    /// <summary>The handover with the current owner is prepared or has been given up, so the VIP actor may proceed.</summary>
     /// <param name="IsAgreed">False if no owner has agreed, so this node must not preempt one.</param>
     public sealed record MayTake(string Vip, bool IsAgreed = true) : INodeMessage;
 
@@ -69,7 +75,7 @@ public static class HandoverMessages
     public sealed record OfferVips(ImmutableArray<Offer> Vips) : INodeMessage;
 
     /// <summary>One VIP of a stopping node.</summary>
-    /// <param name="Candidates">The nodes that can take it, best first. Each is asked if the previous ones decline.</param>
+    /// <param name="Candidates">The nodes that can take the VIP, best first. If one declines, the next is asked.</param>
     public sealed record Offer(string Vip, ImmutableArray<string> Candidates);
 
     /// <summary>The reply to <see cref="OfferVips"/>.</summary>

@@ -11,14 +11,15 @@ public interface IBackendMessage : INodeMessage
 }
 
 /// <summary>
-/// The steps of a reload that changes some backends and nothing else, between the guardian and the children that outlive it.
+/// The messages for a reload that changes only backends. The guardian exchanges them with those of its children that keep running during
+/// such a reload.
 /// </summary>
 public static class ReloadMessages
 {
     /// <summary>Stops the actors of these backends. The reply is <see cref="BackendsStopped"/>.</summary>
     public sealed record StopBackends(ImmutableHashSet<string> Backends) : INodeMessage;
 
-    /// <summary>Those actors have stopped and will send no more messages.</summary>
+    /// <summary>Confirms that the actors of the changed backends have stopped and will send no more messages.</summary>
     public sealed record BackendsStopped : INodeMessage
     {
         public static readonly BackendsStopped Instance = new();

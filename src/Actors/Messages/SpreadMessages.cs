@@ -6,7 +6,7 @@ namespace HaActors.Actors.Messages;
 /// <summary>Messages from the spread actor to its parent.</summary>
 internal static class SpreadMessages
 {
-    /// <summary>The peers need a new report of where this node receives packets for spread VIPs.</summary>
+    /// <summary>The addresses at which this node receives packets for spread VIPs have changed, so the peers need a new report.</summary>
     public sealed class SpreadMembersChanged : INodeMessage
     {
         public static readonly SpreadMembersChanged Instance = new();

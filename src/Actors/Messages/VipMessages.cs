@@ -12,11 +12,12 @@ public static class VipMessages
     /// The priority while this node is Master. For a healthy owner it is an <see cref="OwnerPriority"/>, so that only a prepared handover
     /// takes the VIP from it.
     /// </param>
-    /// <param name="Cause">The plan or fallback that it is derived from.</param>
+    /// <param name="Cause">The placement plan or fallback ranking that the priority is derived from, as text.</param>
     public sealed record SetPreference(byte? Priority, byte? WhileMaster, string Cause) : INodeMessage
     {
         /// <summary>
-        /// The priority of the first-ranked node until the move is prepared with the current owner. Null if no preparation is needed.
+        /// The lower priority that the first-ranked node uses until it has prepared the handover with the current owner. Null if no
+        /// preparation is needed.
         /// </summary>
         public byte? UntilPrepared { get; init; }
 
@@ -43,7 +44,9 @@ public static class VipMessages
     /// <summary>A VIP actor has started, or restarted after a failure, and has no state.</summary>
     public sealed record VipActorStarted(string Vip) : INodeMessage;
 
-    /// <summary>The state of every state machine that ran before the VIP supervisor started has been sent to the parent.</summary>
+    /// <summary>
+    /// Signals that the VIP supervisor has sent its parent the state of every VIP that was already running when the supervisor started.
+    /// </summary>
     public sealed class VipStatesReported : INodeMessage
     {
         public static readonly VipStatesReported Instance = new();

@@ -35,7 +35,9 @@ public sealed record AcmeAccount(string Id, string Key, string? Url) : AcmeEntry
 public sealed record AcmeCertificate(string Id, PemPair Pem, DateTimeOffset NotBefore, DateTimeOffset NotAfter) : AcmeEntry(Id);
 
 /// <summary>The progress towards the next certificate. It has everything that another node needs to finish an order.</summary>
-/// <param name="Replaces">The stamp of the current certificate, or 0. The entry is void once another certificate is current.</param>
+/// <param name="Replaces">
+/// The timestamp of the certificate being renewed, or 0 if there is none. This entry is ignored once another certificate is current.
+/// </param>
 /// <param name="Challenges">The challenges that all nodes must respond to.</param>
 public sealed record AcmeRenewal(string Id, long Replaces, ImmutableArray<Challenge> Challenges) : AcmeEntry(Id)
 {

@@ -23,8 +23,8 @@ public sealed record Ban(string Network, long SetUnixMs, long EndUnixMs, bool Is
     public IPNetwork? Parsed => Networks.Parse(Network);
 
     /// <summary>
-    /// How long the entry is retained, by the same clock: until its own expiry, or that of a longer ban that it replaced. Otherwise a node
-    /// that has only the longer ban would restore it.
+    /// When this entry may be deleted, in Unix milliseconds: at its own expiry, or at the expiry of a longer ban that it replaced. If it
+    /// were deleted earlier, a node that knows only the longer ban would restore that ban.
     /// </summary>
     public long KeptUnixMs { get; init; } = EndUnixMs;
 

@@ -3,7 +3,9 @@ using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Model;
 
-/// <summary>The wire form of a node that keeps connections of a VIP, and its addresses on the VIP's segment.</summary>
+/// <summary>
+/// A node that still serves connections of a VIP after a move, with its addresses on the VIP's segment. Sent between nodes.
+/// </summary>
 /// <param name="Node">The node's name.</param>
 /// <param name="Address">Its IPv4 address, or empty.</param>
 /// <param name="LinkLocal">Its IPv6 link-local address, or empty.</param>

@@ -62,7 +62,9 @@ public sealed record VipRanking(ImmutableArray<string> Nodes, string Reason)
     /// <summary>Whether the first node takes the VIP from a live owner that must release it, despite <c>preempt = false</c>.</summary>
     public bool IsRelief { get; init; }
 
-    /// <summary>Whether the only node present is unfit to own the VIP, so that any other router in the election may take it.</summary>
+    /// <summary>
+    /// True if the only cluster member is unfit to own the VIP. It then leaves the VIP to any other router in the election.
+    /// </summary>
     public bool IsSpared { get; init; }
 
     /// <summary>Whether both rankings have the same effect on every node, ignoring reasons.</summary>

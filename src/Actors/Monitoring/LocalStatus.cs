@@ -59,7 +59,8 @@ public sealed record LocalStatus(
             [.. wire.Peers.Where(peer => peer.Reception == reception).Select(peer => peer.Addresses[0])];
     }
 
-    // Whether a peer's catalog may differ. Always true for a joining node, so that it sends its catalog before the first plan includes it.
+    // True if a peer may serve different VIPs, ports or backends than this node. Always true while this node is joining, so that it sends
+    // its catalog before the first plan includes the node.
     private static bool MayDiffer(string self, string hash, ClusterSnapshot snapshot) =>
         !snapshot.View.SelfIsUp
         || snapshot.View.Nodes.Values.Any(node => node.Name != self && node.Reachable && !snapshot.HasReported(node))

@@ -76,7 +76,8 @@ internal static class NetworkProblems
         where node is not null && IsExpectedToSend(node, address, observation)
         select (node, report.Node);
 
-    // A node sends no heartbeats while it takes part in no election. An earlier version does not report this, so the plan is used instead.
+    // A node sends no heartbeats while it takes part in no VIP election. Nodes of an earlier version do not report whether they send any,
+    // so for them the plan's rankings decide.
     private static bool IsExpectedToSend(string node, string address, Observation observation) =>
         observation.Snapshot.View.Nodes.ContainsKey(node) && !observation.Snapshot.IsStopping(node)
         && (observation.Snapshot.Reports.GetValueOrDefault(node)?.Observed?.Addresses.Contains(address)

@@ -43,7 +43,7 @@ internal static class ObservedOwners
         if (observation.Wire.Owners.TryGetValue(row.Name, out var owner) && observation.SenderAt(owner.Address) is { } node)
             return row with { Owner = node, Cause = "known from its advertisements" };
 
-        // If this node takes no part in the VIP's election, it uses the last report of a node that still sends heartbeats.
+        // If this node takes no part in the VIP's election, take the owner from the last report of a node that still sends heartbeats.
         var last = observation.Snapshot.Reports.Values.Concat(observation.Snapshot.LastReports.Values)
             .FirstOrDefault(report => !observation.Snapshot.HasCurrentReport(report.Node)
             && report.Owned.Any(owned => owned.Vip == row.Name) && observation.PeersOf(report.Node).Any(peer => !peer.IsSilent));

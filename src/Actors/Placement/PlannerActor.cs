@@ -74,7 +74,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
 
         if (_snapshot is not null)
         {
-            // A plan made here may not have come back from the gossip actor yet.
+            // Keep the newer plan: the snapshot from the gossip actor may not contain the plan that this actor has just made.
             snapshot = snapshot.With(_snapshot.Plan);
             _flaps.Observe(_snapshot, snapshot);
         }
@@ -127,8 +127,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
 
     private void OnPlanTimer()
     {
-        // Waits for seeds that are about to join. Otherwise the first plan gives their share to other nodes, which return it only in steps
-        // of max-moves.
+        // Wait for seed nodes that are about to join. Otherwise the first plan would give their VIPs to other nodes, and only max-moves
+        // VIPs could be moved back at a time.
         if (_pendingTrigger is { } trigger && _snapshot?.Plan == Plan.None && _outside.AreJoining && CanExtendHoldDown)
             HoldDown(trigger);
         else

@@ -86,7 +86,8 @@ internal sealed class PlannerState
         };
     }
 
-    // True if the only member is unfit to own the VIP. With a second member, either that node is the better owner or no node is.
+    // True if this node is the only member and is unfit to own the VIP. It never applies with a second member: then either that member is
+    // the better owner, or no node is better.
     private bool IsSpared(VipPlacement placement) =>
         _input.IsAlone
         && !placement.Vip.AddressOwner
@@ -98,7 +99,7 @@ internal sealed class PlannerState
         { Vip.Preempt: true } or { Vip.AddressOwner: true } => false,
         { Frozen: false } when _input.SplitGroups.Contains(placement.Vip.Name) => true,
         { Frozen: false, Holder: >= 0 } when placement.Holder != placement.Owner => _input.Owners.ContainsKey(placement.Vip.Name),
-        // A move started by the last plan may still be in progress.
+        // Keep the last plan's value, because a move that it started may still be in progress.
         _ => placement.Owner == placement.LastOwner && _input.Last.Rankings[placement.Vip.Name].IsRelief,
     };
 
@@ -111,7 +112,7 @@ internal sealed class PlannerState
         && placement.Owner != placement.Pin
         && !Nodes[placement.Holder].Stopping
         && placement.Fitness[placement.Holder] is Fitness.Good or Fitness.Flapping or Fitness.ZeroWeight or Fitness.Drained
-        // A deferred VIP could end up on the same node as another VIP of its group.
+        // Never defer a VIP in an anti-affinity group: it could end up on the same node as another VIP of the group.
         && placement.Group < 0;
 
     /// <summary>Ranks another node first.</summary>
@@ -134,8 +135,9 @@ internal sealed class PlannerState
             fitness[holder] = Fitness.Good;
         }
 
-        // An unreachable planned owner may be dead or still serving; only adverts show which. So the ranking is frozen until the node is
-        // downed or reachable again. A node that is alone has downed the owner, but still assumes that it may be serving its VIPs.
+        // An unreachable planned owner may be dead or still serving; only adverts show which. So the VIP's ranking is frozen until that
+        // node is downed or reachable again. If this node is alone, it has downed the owner, but still assumes that the owner may be
+        // serving its VIPs.
         var frozen = lastFirst >= 0
             && !Nodes[lastFirst].Reachable
             && fitness[lastFirst] != FitnessTable.None

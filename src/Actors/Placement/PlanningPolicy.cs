@@ -84,7 +84,8 @@ internal static class PlanningPolicy
             ? settings.Vips.AddRange(all.ExceptBy(settings.Vips.Select(vip => vip.Name), vip => vip.Name).Select(vip => vip.ForPlanning()))
             : settings.Vips;
 
-    // A node without a catalog is assumed to have this node's VIPs and those that it owns.
+    // A node that has not sent its list of VIPs (its catalog) is assumed to be configured with this node's VIPs and with those that it
+    // owns.
     private static PlannerNode WithUnknownVipsMissing(PlannerNode node, ClusterSnapshot snapshot, ServiceSettings settings)
     {
         var catalogs = CatalogComparison.Of(snapshot);
@@ -118,7 +119,8 @@ internal static class PlanningPolicy
 
     private static ImmutableDictionary<string, string> OwnersAfterMoves(ClusterSnapshot snapshot, ImmutableArray<PlannerNode> nodes)
     {
-        // A VIP planned for a stopping node goes to its successor immediately, so the reported owner is more accurate.
+        // Do not count a stopping node as the owner of the VIPs planned for it. They go to its successor immediately, so the reported owner
+        // is more accurate.
         var present = nodes.Where(node => node.Reachable && !node.Stopping).Select(node => node.Name).ToHashSet();
         var planned = snapshot.Plan.Rankings
             .Where(pair => pair.Value.Nodes is [var first, ..] && present.Contains(first))

@@ -31,11 +31,12 @@ internal static class RankPriority
     }
 
     /// <summary>
-    /// The priority of a sole node that is unfit to own the VIP. It is below the priorities commonly configured on routers.
+    /// The priority of a node that is the only cluster member and is unfit to own the VIP. It is below the priorities commonly configured
+    /// on routers, so another router can take over.
     /// </summary>
     public const byte Spared = RedundancyMachine.MinPriority;
 
-    /// <summary>Priority of a rank without a plan: 100 and down, never below 2.</summary>
+    /// <summary>The priority for a rank when there is no plan. It starts at 100 for the first rank and is never below 2.</summary>
     public static byte Fallback(int rank, int nodes) => Spread(rank, nodes, HighestFallback, RedundancyMachine.MinPriority);
 
     private static byte Spread(int rank, int nodes, int highest, int lowest)

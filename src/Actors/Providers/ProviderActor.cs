@@ -10,8 +10,8 @@ using HaActors.Net.Providers;
 namespace HaActors.Actors.Providers;
 
 /// <summary>
-/// Configures <see cref="ProviderRoutes"/>, logs its results, and has it verify a route when a peer has claimed it, has failed or has
-/// returned. One per node, created by the guardian. Stopping it leaves the reconciliation running.
+/// Configures <see cref="ProviderRoutes"/> and logs its results. Triggers a check of a VIP's route when a peer has claimed the route, has
+/// failed or has returned. One per node, created by the guardian. The routes are still reconciled after this actor stops.
 /// </summary>
 internal sealed class ProviderActor : ReceiveActor
 {

@@ -40,7 +40,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         (_table, _context) = (table, context);
         _replicator = new Replicator(Random.Shared.NextInt64(1, 1L << 62), () => Encode(ReadAll()), context.Settings.MaxBacklogBytes);
 
-        // Clears earlier limit problems, because a reload may have raised the limit. If not, the problem is reported again.
+        // Clear this table's "limit reached" problems, because a reload may have raised the limit. If it has not, they are raised again.
         context.Problems.Clear(ProblemKind, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
 
         Receive<ClusterSnapshot>(snapshot =>

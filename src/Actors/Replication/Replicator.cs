@@ -100,7 +100,7 @@ internal sealed class Replicator(long session, Func<IEnumerable<byte[]>> readAll
     public List<(string To, ReplicationMessages.Page Page)> Tick() =>
         [.. _peers.SelectMany(peer => peer.Value.Outbox.Tick(), (peer, page) => (peer.Key, page))];
 
-    // A delayed message from an earlier session also counts as a change. That costs an extra copy and loses nothing.
+    // A delayed message from an earlier session also looks like a session change. That only causes an unnecessary full copy of the table.
     private void ObserveSession(string id, long peerSession)
     {
         if (!_peers.TryGetValue(id, out var peer))

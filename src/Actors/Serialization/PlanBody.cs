@@ -85,6 +85,6 @@ internal sealed record PlanBody(
     }
 
     /// <summary>One VIP of the plan.</summary>
-    /// <param name="IsRelief">Always false from a node of an earlier version, as is <paramref name="IsSpared"/>.</param>
+    /// <param name="IsRelief">Always false from a node of an earlier version. The same applies to <paramref name="IsSpared"/>.</param>
     internal sealed record Ranking(string Name, byte[] Ranks, string Reason, bool IsRelief = false, bool IsSpared = false);
 }

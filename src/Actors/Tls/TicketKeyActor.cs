@@ -39,7 +39,8 @@ internal sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
 
     protected override bool IsValid(SharedTicketKey entry) => TicketKey.Import(entry.Secret) is not null;
 
-    // An attacker who could add a key could forge the ticket of a client with a certificate.
+    // Accept keys only from authenticated peers. An attacker who could add a key could forge the session ticket of a client that has a
+    // certificate.
     protected override void Merge(IReadOnlyList<SharedTicketKey> entries)
     {
         if (_isClusterAuthenticated)

@@ -14,7 +14,7 @@ namespace HaActors.Actors.Tls;
 /// <param name="ring">Receives every change.</param>
 public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
 {
-    /// <summary>Four keys each for 64 nodes, and room for those of nodes that have restarted.</summary>
+    /// <summary>Enough for four keys from each of 64 nodes, plus the old keys of nodes that have restarted.</summary>
     public const int MaxKeys = 1024;
 
     private const int LifetimePeriods = 4;
@@ -51,7 +51,9 @@ public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
         return created;
     }
 
-    /// <summary>All keys that have not expired, including those of peers: a restarted node needs its predecessor's keys.</summary>
+    /// <summary>
+    /// Returns all keys that have not expired. Peers' keys are included, because a restarted node needs to get its earlier keys back.
+    /// </summary>
     public IReadOnlyList<SharedTicketKey> Export() => [.. _keys.Values.Select(Share).Where(key => key.LifetimeMs > 0)];
 
     /// <summary>Adds keys from a peer. Receiving a key again never extends its life.</summary>

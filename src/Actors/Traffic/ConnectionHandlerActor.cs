@@ -27,7 +27,10 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
     private TrafficMessages.BackendTraffic? _lastSent;
     private IActorRef? _drainRequester;
 
-    /// <param name="latest">Survives a restart of the actor, which must not return to the servers of its first start.</param>
+    /// <param name="latest">
+    /// Holds the current backend settings. After a restart the actor reads them from here, because its constructor arguments would be
+    /// outdated.
+    /// </param>
     public ConnectionHandlerActor(StrongBox<BackendSettings> latest, IDataPlane dataPlane, TimeProvider time)
     {
         (_backend, _dataPlane, _handshakes, _ports) = (latest.Value!, dataPlane, new FaultLogThrottle(time), new FaultLogThrottle(time));
@@ -42,7 +45,7 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(BackendSettings backend, IDataPlane dataPlane, TimeProvider time) =>
-        // Not an expression, whose arguments Akka would compile for each of possibly thousands of backends.
+        // Avoid the lambda overload of Props.Create: Akka would compile its arguments for each of possibly thousands of backends.
         Akka.Actor.Props.Create<ConnectionHandlerActor>(new StrongBox<BackendSettings>(backend), dataPlane, time);
 
     private long OpenSessions => _last?.Servers.Sum(server => server.Sessions) ?? 0;
@@ -59,7 +62,8 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
 
     private void OnCountersRead(TrafficMessages.CountersRead read)
     {
-        // An idle backend yields the same reading instance each time. Resending the same message lets receivers skip its servers too.
+        // The counters of an idle backend are the same object on every poll. Resend the same message object too, so that receivers can skip
+        // the backend without comparing its servers.
         if (_lastSent is not null && read.Servers == _last?.Servers)
             Context.Parent.Tell(_lastSent);
         else

@@ -63,7 +63,7 @@ internal sealed class ResourceWarnings(TimeProvider time)
                 + "allows. Set net.ipv4.tcp_syncookies = 1";
         }
 
-        // Counts only transitions, so a machine that is always low on memory warns once.
+        // Count only the changes from enough memory to low memory, so that a machine that is always low on memory warns once.
         if (all.Memory.IsHigh && !_isMemoryShort)
             _memoryShortages++;
         _isMemoryShort = all.Memory.IsHigh;

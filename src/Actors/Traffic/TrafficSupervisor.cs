@@ -108,7 +108,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
                 _children.Start(ConnectionHandlerActor.Props(backend, _services.DataPlane, _services.Time), $"connections-{name}", name);
         }
 
-        // A port that is open keeps its former frontend and backends until the new backends have been checked, so no client is refused.
+        // On a port that is already open, the old frontend keeps serving until the new frontend's backends have been checked, so that no
+        // client is refused.
         var open = before.Frontends.Select(frontend => frontend.Frontend).ToHashSet();
         var ports = _services.DataPlane.Guard.Ports.Union(_services.DataPlane.Guard.ForwardedPorts);
         foreach (var frontend in _settings.Frontends.Where(frontend =>

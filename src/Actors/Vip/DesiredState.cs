@@ -48,7 +48,8 @@ public sealed record DesiredState
     // briefly silent, can still win the VIP.
     private bool IsElectionOpen { get; init; }
 
-    // True once the node has been Master with its current preference. If it loses the VIP after that, it gets no second forced takeover.
+    // True once the node has been Master since its preference last changed. If it then loses the VIP, it does not override "preempt =
+    // false" a second time.
     private bool HasBeenMaster { get; init; }
 
     /// <summary>Applies a new preference. Returns this instance if it is equivalent to the current one.</summary>
@@ -89,14 +90,15 @@ public sealed record DesiredState
             }).Recompute();
     }
 
-    /// <summary>Every better-ranked successor has had time to take over.</summary>
+    /// <summary>Ends the wait after a failover, once every better-ranked successor has had time to take over.</summary>
     public DesiredState ElectionClosed() => (this with { IsElectionOpen = false }).Recompute();
 
     /// <summary>Handles the expiry of <c>preempt-delay</c>.</summary>
     public DesiredState OnPreemptDelayElapsed() => (this with { IsDelayed = false }).Recompute();
 
     /// <summary>
-    /// The preparation has ended. An agreement counts only if the owner is known: any other could be outside the cluster.
+    /// Handles the end of the handover preparation. An agreement counts only if the VIP's owner is known, because an unknown owner could be
+    /// outside the cluster.
     /// </summary>
     public DesiredState OnPrepared(bool isAgreed) => Preparation == Preparation.Requested
         ? (this with { Preparation = isAgreed && Preference?.Owner is not null ? Preparation.Agreed : Preparation.NotAgreed }).Recompute()
@@ -115,7 +117,8 @@ public sealed record DesiredState
     /// <summary>Releases the VIP permanently. Later preferences are ignored.</summary>
     public DesiredState OnReleased(string cause) => this with { IsReleased = true, Command = new VipCommand(null, cause) };
 
-    // A finished preparation is valid only for the owner that it was made with. Without preemption it may also have expired long ago.
+    // A finished handover preparation is valid only for the owner that it was made with. If preemption is off, it may also have expired
+    // long ago.
     private bool IsOutdatedBy(VipMessages.SetPreference next) =>
         Preparation != Preparation.Requested && (next.Owner, next.IsRelief) != (Preference?.Owner, Preference?.IsRelief);
 

@@ -17,7 +17,9 @@ internal readonly record struct OwnerCondition(byte MaxPriority, bool IsHealthy)
     /// <summary>Another node sends heartbeats, whether or not it is a member.</summary>
     public bool HasLivePeer { get; init; }
 
-    /// <summary>True if this node has clients and a failed peer may return from a partition as a second owner.</summary>
+    /// <summary>
+    /// True if this node has clients, and a peer that counts as failed may only be partitioned and return as a second owner.
+    /// </summary>
     public bool HasClientsOfLostPeer { get; init; }
 
     /// <summary>
@@ -31,8 +33,8 @@ internal static class OwnerProtection
 {
     public static VipMessages.SetPreference ForPlan(VipMessages.SetPreference planned, VipRanking ranking, OwnerCondition condition)
     {
-        // The low priority of an unfit sole node is meant for third-party routers. One of our own nodes would use it to take the VIP
-        // without a handover.
+        // A node that is alone and unfit has a low priority so that third-party routers can take the VIP. Another HaActors node would take
+        // it without a handover, so raise the priority if one may be present.
         if (ranking.IsSpared && planned.Priority is not null)
         {
             var isProtected = condition.IsHealthy && (condition.HasLivePeer || condition.HasClientsOfLostPeer);

@@ -46,7 +46,8 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
     {
         (_snapshot, _foreign) = (snapshot, snapshot.ExternalMasters());
 
-        // A node of an earlier release outside the cluster does not protect its VIPs, so a planned priority would preempt it.
+        // Find the VIPs that a node of an earlier release may own outside the cluster. Such a node does not raise its priority as owner, so
+        // the priority from a plan would preempt it.
         _possiblyOutside = snapshot.View.IsAlone || outside.ArePresent
             ? [.. Settings.Vips.Select(vip => vip.Name).Except(outside.ArePresent ? snapshot.Owners().Keys : _foreign.Keys)]
             : [];

@@ -26,7 +26,8 @@ internal static class RankPreference
             0 => new VipMessages.SetPreference(
                 RankPriority.Planned(0, nodes), RankPriority.Planned(0, nodes), $"plan {plan.Epoch}: rank 0 of {nodes}, {ranking.Reason}")
             {
-                // Equal to the second node's priority, so neither preempts the other in the moment after a takeover.
+                // Until the handover is prepared, use the second-ranked node's priority, so that neither node preempts the other just after
+                // a takeover.
                 UntilPrepared = RankPriority.Planned(1, Math.Max(2, nodes)),
                 IsRelief = ranking.IsRelief,
             },

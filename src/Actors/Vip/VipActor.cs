@@ -25,7 +25,8 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
     // An agreed move takes up to this many advert intervals, which are added to the handover timeout.
     private const int AdvertsPerMove = 3;
 
-    // An owner that is cut off or stalled for a second lowers its priority. Until then, the successor's priority must stay below it.
+    // After a failover, the successor keeps its priority low for this long. An old owner that was cut off or stalled lowers its own
+    // priority after a second, and until then it must be able to win the VIP back.
     private static readonly TimeSpan ElectionTime = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -124,7 +125,7 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
             return;
         }
 
-        // Open applies the settings and starts the state machine if needed. The cause is passed with the priority.
+        // Open applies the settings and starts the state machine if needed. SetPriority then records the reason for the priority.
         _engine.Open(_vip with { Preempt = _vip.Preempt || command.IsRelief }, priority);
         _engine.SetPriority(_vip.Name, priority, command.Cause);
     }

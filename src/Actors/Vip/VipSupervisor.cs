@@ -221,7 +221,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         if (_snapshot is null || !_preferences.Peers.IsCutOff(_snapshot.View))
         {
-            // The cut-off state ends after a delay, so that former owners learn of their successors instead of preempting them.
+            // Clear the cut-off state only after a delay, so that this node first learns which nodes took over its VIPs and does not
+            // preempt them.
             if (_services.Memory.IsCutOff && !Timers.IsTimerActive(nameof(CutOffEnded)))
                 Timers.StartSingleTimer(nameof(CutOffEnded), CutOffEnded.Instance, _timings.CutOffAfter);
             Timers.Cancel(nameof(CutOffConfirmed));
@@ -328,7 +329,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
             vip, _snapshot is { } snapshot ? Succession.CandidatesFor(vip, snapshot, _settings.Node.Name) : []))]));
     }
 
-    // Another node that is stopping may have handed over a VIP meanwhile.
+    // While the offers were pending, another stopping node may have handed a VIP to this node. That VIP must be offered too.
     private void OnOffersCompleted()
     {
         if (_states.Masters.Except(_offered).ToArray() is { Length: > 0 } more)

@@ -44,9 +44,9 @@ internal static class BackupState
     }
 
     /// <summary>
-    /// Shortens the wait after a planned priority increase while no Master is known. With many VIPs the advert interval is long, but the
-    /// address probe got no reply, so there is no owner to wait for. Skew_Time is still based on that long interval, because a new plan
-    /// does not reach all nodes at the same time.
+    /// Shortens Master_Down_Timer when the plan raises this node's priority and no Master is known. With many VIPs the advert interval is
+    /// long, but the ARP probe for the address got no reply, so there is no owner to wait for. Skew_Time is still based on the long
+    /// interval, because a new plan does not reach all nodes at the same time.
     /// </summary>
     public static RedundancyState OnPromotedWithoutMaster(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {

@@ -21,9 +21,9 @@ internal sealed class CarpElection : Election
     public static byte AdvSkew(byte priority) => (byte)(MaxSkew - priority);
 
     /// <summary>
-    /// Converts an advert to a state machine event. Three cases become priority 0 (a release): a bow-out; a demoted sender, because OpenBSD
-    /// compares the demotion counter first and ours is always 0; and a Master so slow that it would time out, which ucarp and FreeBSD
-    /// replace immediately.
+    /// Converts a CARP advert to a state machine event. The event has priority 0 (a release) in three cases. The sender resigns. The sender
+    /// is demoted: OpenBSD compares the demotion counter first, and ours is always 0. Or the sender advertises so slowly that it would time
+    /// out: ucarp and FreeBSD replace such a Master immediately.
     /// </summary>
     /// <param name="interval">The local advbase, in microseconds.</param>
     public static RedundancyEvent ToEvent(in CarpAdvert advert, long interval)

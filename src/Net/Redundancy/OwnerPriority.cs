@@ -18,8 +18,8 @@ public static class OwnerPriority
     public const byte Provisional = 252;
 
     /// <summary>
-    /// An owner without clients whose partition has lost its majority without becoming a minority, or an owner that is cut off but still
-    /// has clients.
+    /// An owner whose position is in doubt. Either it has no clients and its partition is neither a majority nor a minority, or it is cut
+    /// off but still has clients.
     /// </summary>
     public const byte Uncertain = 251;
 

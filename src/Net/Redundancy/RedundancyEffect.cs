@@ -9,8 +9,8 @@ public enum RedundancyEffectKind
     SendAdvert,
 
     /// <summary>
-    /// Send an advert with <see cref="RedundancyEffect.Priority"/> to the Master only, if its location is known. Other Backups would take
-    /// it for a low-priority Master, which CARP replaces immediately.
+    /// Probe the Master by sending an advert with <see cref="RedundancyEffect.Priority"/>. The advert goes only to the Master if its
+    /// location is known, because other Backups would mistake this node for a low-priority Master, which CARP replaces immediately.
     /// </summary>
     ProbeMaster,
 
@@ -23,7 +23,10 @@ public enum RedundancyEffectKind
     /// <summary>Send one round of gratuitous ARP: one request and one reply per address.</summary>
     SendGratuitous,
 
-    /// <summary>Probe the known neighbours for a reply to our MAC address. Later rounds probe only those that have not replied.</summary>
+    /// <summary>
+    /// Send an ARP or NDP probe to each known neighbour, to verify that it replies to our MAC address. Later rounds probe only the
+    /// neighbours that have not replied.
+    /// </summary>
     ProbeNeighbours,
 
     /// <summary>Warn the operator about neighbours that never replied.</summary>

@@ -49,19 +49,24 @@ public enum TransitionCause
     /// <summary>The VIP was closed.</summary>
     Shutdown,
 
-    /// <summary>The RFC 6527 vrrpv3MasterReason "priority": the Master released the VIP with a priority 0 advert.</summary>
+    /// <summary>The Master released the VIP with a priority 0 advert. RFC 6527 calls this reason "priority" (vrrpv3MasterReason).</summary>
     Priority,
 
-    /// <summary>RFC 6527 preempted: taken over from a lower-priority Master.</summary>
+    /// <summary>This node took over from a lower-priority Master. RFC 6527 calls this reason "preempted".</summary>
     Preempted,
 
-    /// <summary>RFC 6527 masterNoResponse: Master_Down_Timer expired.</summary>
+    /// <summary>Master_Down_Timer expired. RFC 6527 calls this reason "masterNoResponse".</summary>
     MasterNoResponse,
 
-    /// <summary>Also masterNoResponse: the Master's process was reported to have exited and did not reply to a probe.</summary>
+    /// <summary>
+    /// The Master's process was reported to have exited, and did not reply to a probe. In RFC 6527 terms this is "masterNoResponse".
+    /// </summary>
     MasterDied,
 
-    /// <summary>Also masterNoResponse: the Master's heartbeats stopped and its kernel did not reply.</summary>
+    /// <summary>
+    /// The Master's machine is dead: its heartbeats stopped and its kernel did not reply to probes. In RFC 6527 terms this is
+    /// "masterNoResponse".
+    /// </summary>
     MachineDied,
 
     /// <summary>An advert from a better Master arrived.</summary>
@@ -80,7 +85,7 @@ public enum TransitionCause
     /// <summary>The operating system failed to add an address.</summary>
     AddressFailed,
 
-    /// <summary>A retry after a failed effect.</summary>
+    /// <summary>The state machine restarted after an operating system call, such as adding an address, had failed.</summary>
     Retry,
 }
 
@@ -90,10 +95,10 @@ public enum FastTakeoverReason
     /// <summary>The timer is not shortened.</summary>
     None,
 
-    /// <summary>Skew_Time: the Master announced priority 0.</summary>
+    /// <summary>The Master has sent priority 0, so the Backup waits only for Skew_Time.</summary>
     Released,
 
-    /// <summary>Skew_Time: the live Master has a lower priority than this node.</summary>
+    /// <summary>The Master is alive but has a lower priority than this node, so the Backup waits only for Skew_Time.</summary>
     Preempting,
 
     /// <summary>The Master is suspected to be dead and has been probed.</summary>

@@ -43,7 +43,9 @@ internal static partial class HaproxyChecks
         ("downtime", (long)history.DownTime(time).TotalSeconds),
     ];
 
-    /// <summary>A node that delegates probing has the peer's result in its detail text: "h2: L4OK ...".</summary>
+    /// <summary>
+    /// If another node probes the server for this node, the check code is parsed from the detail text, for example "h2: L4OK ...".
+    /// </summary>
     private static (ProbeCode Code, string Text) EffectiveResult(ProbeResult last) =>
         last.Code == ProbeCode.Unknown
         && PeerResultPattern().Match(last.Detail) is { Success: true } relied

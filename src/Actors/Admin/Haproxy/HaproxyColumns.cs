@@ -11,7 +11,8 @@ namespace HaActors.Actors.Admin.Haproxy;
 public sealed record HaproxyColumn(string Name, string Tag, string Type);
 
 /// <summary>
-/// The columns of HAProxy 2.6 in its order, with those of its statistics modules after the dash. Consumers select them by name or by index.
+/// The statistics columns of HAProxy 2.6, in HAProxy's order. The columns of its statistics modules follow the column named "-". Tools
+/// select columns by name or by index.
 /// </summary>
 public static class HaproxyColumns
 {

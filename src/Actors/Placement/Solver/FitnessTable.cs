@@ -26,7 +26,8 @@ internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
         return row;
     }
 
-    // An incomplete node is ranked, last, only if the VIP would otherwise have no successor: it still serves the rest of the VIP's ports.
+    // A node that lacks some of the VIP's ports or backends is ranked only if the VIP would otherwise have no successor. It then ranks
+    // last, and can at least serve the remaining ports.
     private Fitness[] RowFor(VipSettings vip)
     {
         Fitness[] row = [.. nodes.Select(node => IsEligible(node) ? node.FitnessFor(vip) : None)];

@@ -82,7 +82,7 @@ public static class PlacementPlanner
 
     private static bool Differs(int wanted, int node) => wanted >= 0 && wanted != node;
 
-    // A VIP that no node may hold at this rank is left out.
+    // VIPs for which no node is a candidate at this rank are skipped.
     private static void Assign(
         PlannerState board,
         List<VipPlacement> placements,

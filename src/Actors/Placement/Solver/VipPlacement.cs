@@ -17,8 +17,9 @@ internal sealed class VipPlacement(VipSettings vip, int index, Fitness[] fitness
     public int Holder { get; init; }
 
     /// <summary>
-    /// The owner if no plan is made. This is the holder unless it is gone or must release the VIP; then it is the first node of the last
-    /// plan that can take over. VRRP moves the VIP there automatically, so any other node costs an extra move.
+    /// The node that would own the VIP without a new plan. This is the current owner, unless that node is gone or must release the VIP. In
+    /// that case it is the first node of the last plan that can take over. VRRP moves the VIP there automatically, so choosing any other
+    /// node costs an extra move.
     /// </summary>
     public int Successor { get; init; }
 

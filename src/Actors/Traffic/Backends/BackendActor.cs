@@ -20,12 +20,13 @@ namespace HaActors.Actors.Traffic.Backends;
 /// </summary>
 internal sealed class BackendActor : ReceiveActor, IWithTimers
 {
-    // The update delay when only check durations have changed. An update scans all servers, so large backends wait longer.
+    // If only the duration of a health check has changed, the backend's status is published after a delay of at least this long. Publishing
+    // scans all servers, so the delay grows with the size of the backend.
     private static readonly TimeSpan MinDurationUpdateDelay = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DurationUpdateDelayPerServer = TimeSpan.FromSeconds(0.1);
 
-    // Batches the first passing results of a large backend. Otherwise each would cause a pool of the few known servers and a report to
-    // every peer.
+    // The first passing check results of a large backend are collected for this long. Otherwise each result would install a new pool with
+    // the few servers known so far, and send a report to every peer.
     private static readonly TimeSpan FirstResultsDelay = TimeSpan.FromMilliseconds(300);
 
     // A session that begins on a backup stays there, so backups wait this long for the first checks of the active servers.
@@ -48,7 +49,10 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private bool _updatePending;
     private bool _durationUpdatePending;
 
-    /// <param name="latest">Survives a restart of the actor, which must not return to the servers of its first start.</param>
+    /// <param name="latest">
+    /// Holds the current backend settings. After a restart the actor reads them from here, because its constructor arguments would be
+    /// outdated.
+    /// </param>
     public BackendActor(StrongBox<BackendSettings> latest, NodeSettings node, TrafficServices services, bool isNew)
     {
         var backend = latest.Value!;
@@ -72,7 +76,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     /// <param name="node">This node, for <see cref="BackendSettings.PreferLocal"/>.</param>
     /// <param name="isNew">True if the data plane has no pool for the backend from an earlier actor system.</param>
     public static Props Props(BackendSettings backend, NodeSettings node, TrafficServices services, bool isNew = false) =>
-        // Not an expression, whose arguments Akka would compile for each of possibly thousands of backends.
+        // Avoid the lambda overload of Props.Create: Akka would compile its arguments for each of possibly thousands of backends.
         Akka.Actor.Props.Create<BackendActor>(new StrongBox<BackendSettings>(backend), node, services, isNew);
 
     protected override void PreStart()
@@ -215,7 +219,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             }
             catch (ListenException e)
             {
-                // The backend was valid when the configuration was read. The next server change tries again.
+                // The backend was valid when the configuration was read, so keep the previous pool. The next server change tries again.
                 _log.Error("{0}: {1}; its previous servers stay in use", _backend.Name, e.Message);
             }
         }
@@ -252,13 +256,16 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         }
         catch (ListenException)
         {
-            // The update after the first check result tries again and logs the error.
+            // Ignored here: the update after the first check result sets the pool again and logs the error.
         }
     }
 
     private DatabaseRole? RoleOf(ServerSettings server) => _backend.CheckOf(server)?.Probe.Role?.Required;
 
-    /// <summary>A demoted primary may keep its connections, and pooled clients would continue to send writes over them.</summary>
+    /// <summary>
+    /// Closes the sessions to database servers that are no longer the primary. A demoted primary may keep its connections open, and clients
+    /// with connection pools would continue to send writes over them.
+    /// </summary>
     private void CloseSessionsOfReplicas(List<ServerCandidate> candidates)
     {
         var replicas = candidates.Where(server => server.State == HealthState.Standby && RoleOf(server.Settings) != DatabaseRole.Replica)

@@ -121,7 +121,8 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
             ReportBound(_node, TableFullText);
         _registry.RemoveExpired(_table, Now);
 
-        // Requests the discarded bans again only when 10% of the table is free. Otherwise a long flood would cause a full copy each time.
+        // Ask the peers for the discarded bans only when 10% of the table is free. Otherwise, during a long flood, every free entry would
+        // trigger another full copy of their tables.
         if (_hasDiscarded && _registry.All.Count <= _registry.Capacity * 0.9)
         {
             _hasDiscarded = false;

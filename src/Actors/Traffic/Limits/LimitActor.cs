@@ -27,8 +27,8 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     private readonly TimeSpan _interval;
     private readonly SortedDictionary<(string Frontend, string Limit), int> _hitsThisMinute = [];
 
-    // A sample of the discarded batches for each limit that peers have and this node lacks, as during a start or reload. Once a sample can
-    // be merged, the peers are asked for full copies.
+    // One sample of the discarded counts for each limit that peers have and this node lacks, as happens during a start or reload. When a
+    // sample can be merged, this node has the limit too and asks the peers for all their counts.
     private readonly Dictionary<(string Frontend, string Limit, string Rule), LimitCountBatch> _unmatched = [];
     private long _minuteStart;
     private int _loggedClients;

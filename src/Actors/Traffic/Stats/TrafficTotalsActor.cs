@@ -80,7 +80,8 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
             new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before) { CountsBefore = _totals.CountsBefore });
     }
 
-    // Split before unused servers are omitted. Otherwise a server could move between pages and be missing from both for a moment.
+    // Splits the entries into pages before omitting unused servers. Otherwise a server could move between pages and be missing from both
+    // for a moment.
     private IEnumerable<ClusterMessages.TrafficReport> Reports(
         string backend, IReadOnlyCollection<ClusterMessages.ServerSessions> entries) =>
         from piece in ClusterMessages.Piece.Of(entries, ServersPerReport)

@@ -26,8 +26,8 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
     private readonly TimeProvider _time;
     private readonly TimeSpan _interval;
 
-    // A sample of the discarded entries for each backend that has a table on a peer but not here, as during a start or reload. Once a
-    // sample can be merged, the peers are asked for full copies.
+    // One sample of the discarded entries for each stick table that a peer has and this node lacks, as happens during a start or reload.
+    // When a sample can be merged, this node has the table too and asks the peers for full copies.
     private readonly Dictionary<string, StickEntry> _unmatched = [];
 
     public StickTableActor(ReplicationContext context, IDataPlane dataPlane, TimeSpan interval)

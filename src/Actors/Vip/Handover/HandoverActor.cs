@@ -66,7 +66,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         _executor = new HandoverExecutor(Context, Timers, _services, _timings, _self, Step);
-        // The new owner's request timeout, plus time for message delivery.
+        // The offers time out after the new owner's request timeout plus 50% for message delivery.
         _offers = new ShutdownOffers(_moves, _executor, Timers, _self, _timings.HandoverRequestTimeout * 1.5, KeepsConnections);
         var now = _services.Time.GetTimestamp();
         foreach (var (vip, handoverEvent, end) in _moves.Deadlines)
@@ -192,8 +192,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             && _moves[ready.Vip].Taking is { Step: TakingStep.Requested, IsOffer: false } taking
             && taking.Attempt == ready.Attempt)
         {
-            // Two nodes took the VIP, one only briefly, and their announcements arrived out of order. The reports or the other announcement
-            // identify the owner.
+            // The node that was asked may have owned the VIP only briefly: two nodes took it, and their announcements arrived out of order.
+            // Forget this node's announcement, so that the reports or the other announcement identify the owner.
             if (_moves.AnnouncedOwnerOf(ready.Vip)?.Node == taking.Owner)
                 _moves.ClearAnnouncedOwner(ready.Vip);
 
@@ -208,7 +208,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         Step(ready.Vip, ready.IsNotOwner
             ? new HandoverEvent.NotOwner(ready.Attempt)
             : new HandoverEvent.OwnerReplied(ready.Attempt, ValidRouteOrNull(ready.Route)));
-        // The count serves as a barrier: network operations run in order, so the redirect rules are installed when it completes.
+        // Reply only when the redirect rules are installed. Network operations run in order, so a completed connection count proves that.
         if (ready.Attempt == HandoverMessages.HandOverReady.Unsolicited && _vips.TryGetValue(ready.Vip, out var vip))
             _network.CountAsync(vip).PipeTo(Sender, Self, success: _ => new HandoverMessages.OfferTaken(ready.Vip, _self));
     }
@@ -258,7 +258,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
     private void Postpone(VipSettings vip, HandoverEvent handoverEvent)
     {
-        // Only the first event is kept. It is the new owner's announcement, which has the next hop; events derived from reports do not.
+        // Postpone only the first event. It is the new owner's announcement, which names the next node to forward to. Later events are
+        // derived from reports and lack that information.
         var timer = (vip.Name, nameof(Postpone));
         if (handoverEvent is HandoverEvent.Counted counted)
             _executor.Perform(vip, new HandoverEffect.Count(counted.Attempt));

@@ -88,7 +88,8 @@ internal sealed class HandoverExecutor(
     }
 
     /// <summary>
-    /// Returns a delay that makes the connection counts of all VIPs coincide, because the kernel counts many VIPs as quickly as one.
+    /// Returns the delay until the next connection count. It is rounded so that all VIPs are counted together, because the kernel counts
+    /// the connections of many VIPs as quickly as those of one.
     /// </summary>
     public static TimeSpan DelayUntilCount(TimeSpan now, TimeSpan interval) => (interval * Math.Floor((now / interval) + 1.5)) - now;
 
@@ -108,7 +109,7 @@ internal sealed class HandoverExecutor(
         HandoverEvent.ReplyOverdue => timings.HandoverRetryInterval,
         HandoverEvent.TakingTimedOut when services.Moves[vip.Name].Taking is not { Step: TakingStep.Ready } =>
             timings.HandoverRequestTimeout,
-        // A preempting Backup waits for an advert and its Skew_Time.
+        // Allow extra advert intervals: a preempting Backup first waits for an advert and then for its Skew_Time.
         _ => timings.HandoverMoveTimeout + (4 * vip.AdvertInterval),
     };
 

@@ -83,7 +83,7 @@ public abstract record HandoverEvent
     /// <summary>A new owner asks this node, the current owner, to keep its connections.</summary>
     public sealed record HandoverRequested(long Attempt, string NewOwner) : HandoverEvent;
 
-    /// <summary>The result of setting this node up to receive for the addresses even if its interface does not have them.</summary>
+    /// <summary>The result of preparing this node to receive packets for the VIP's addresses after they have left its interface.</summary>
     /// <param name="Route">The route to this node, or null if connections cannot be kept.</param>
     public sealed record Kept(long Attempt, NodeRoute? Route) : HandoverEvent;
 

@@ -129,8 +129,8 @@ internal static class HandoverStateMachine
         var next = s with { IsMaster = true, Keeping = null, Taking = null };
         if (s.Keeping is { IsDraining: true } keeping && e.OwnerDied)
         {
-            // The other node may only have stalled and may retake the address shortly. It would then still forward unknown connections
-            // here.
+            // The node that fell silent may only have stalled, and may retake the address shortly. It would then forward this node's
+            // connections here again, so stay ready for them.
             next = next with { Keeping = keeping with { IsDraining = false, IsStandIn = true } };
         }
         else if (s.Keeping is not null)
@@ -212,7 +212,7 @@ internal static class HandoverStateMachine
         if (e.Remaining == 0 && keeping.Remaining >= 0)
             return EndKeeping(s, abort: false, "no connection is left here");
 
-        // The first count may precede the last handshake, so a second count must confirm it.
+        // The first count may miss a connection whose handshake is still in progress, so a second count must confirm that none is left.
         var next = s with { Keeping = keeping with { Remaining = e.Remaining } };
         return keeping.Remaining < 0 && e.Remaining > 0
             ? (next,
@@ -225,7 +225,7 @@ internal static class HandoverStateMachine
         {
             { IsDraining: true } keeping when keeping.Attempt == e.Attempt =>
                 EndKeeping(s, abort: true, $"the drain timeout expired with {Math.Max(0, keeping.Remaining)} connections still open"),
-            // The new owner may still hold the address on its side of a partition and forward unknown connections.
+            // Notify the peers: the new owner may still hold the address on its side of a partition and forward unknown connections here.
             { IsStandIn: true } keeping when keeping.Attempt == e.Attempt =>
                 (s with { Keeping = null }, [new BroadcastKeepingEnded(s.Route), new StopKeeping(Abort: false)]),
             _ => (s, []),
@@ -265,7 +265,8 @@ internal static class HandoverStateMachine
         if (next.Taking is { Step: not TakingStep.Ready } taking && taking.Owner == e.Node)
             (next, effects) = (next with { Taking = null }, effects.Add(ProceedFor(taking, isAgreed: false)));
 
-        // Stops keeping if the intended new owner is gone. If that node had already taken the VIP, keeping lasts until the connections end.
+        // Stop keeping connections if the intended new owner is gone. If that node had already taken the VIP, this node keeps serving its
+        // connections until they end.
         return next.Keeping is { IsDraining: false } keeping && keeping.NewOwner == e.Node
             ? (next with { Keeping = null }, effects.Add(new StopKeeping(Abort: false)))
             : (next, effects);

@@ -81,8 +81,9 @@ public sealed class PlannedMoves
         _deadlines.Select(deadline => (deadline.Key.Vip, deadline.Value.Event, deadline.Value.End));
 
     /// <summary>
-    /// Returns the node that last announced taking the VIP, or null. Announcements arrive before the batched reports. After two reports,
-    /// the reports take precedence: the node may have lost the VIP immediately to an owner that never gave it up and so announces nothing.
+    /// Returns the node that last announced taking the VIP, or null. Announcements arrive before the regular node reports. After two
+    /// reports from that node, the reports take precedence: the node may have lost the VIP again to the old owner, which never gave it up
+    /// and so announces nothing.
     /// </summary>
     public AnnouncedOwner? AnnouncedOwnerOf(string vip) => _announcedOwners.GetValueOrDefault(vip).Who;
 

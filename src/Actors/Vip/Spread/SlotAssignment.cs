@@ -9,7 +9,9 @@ public enum PeerSyncState
     /// <summary>The peer uses the current table.</summary>
     OnCurrentTable,
 
-    /// <summary>The peer uses the previous table, so it knows which nodes have the connections of slots that it has not held.</summary>
+    /// <summary>
+    /// The peer still uses the previous slot table. It therefore knows where to forward the connections of slots that it has never held.
+    /// </summary>
     OnPreviousTable,
 
     /// <summary>The peer is serving; nothing more is known.</summary>
@@ -23,10 +25,11 @@ public enum PeerSyncState
 }
 
 /// <summary>
-/// One node's handling of each slot of a spread VIP across table changes. A node serves a new slot immediately and forwards packets of
-/// unknown connections to the previous holder, which forwards them to the one before. Other nodes keep sending to the old holder until the
-/// new one knows its assignment. If the old holder fails, any node that has not held the slot replaces it immediately, because it would
-/// forward to the failed node in any case. Immutable. Arrays hold a node name per slot; empty means none.
+/// One node's forwarding decisions for a spread VIP, whose connections are hashed into slots that are each held by one node. A node serves
+/// a newly assigned slot immediately. It forwards packets of unknown connections to the slot's previous holder, which forwards them to the
+/// holder before that. Other nodes keep sending to the old holder until the new holder knows its assignment. If the old holder fails, a new
+/// holder that has never held the slot replaces it immediately, because it would forward to the failed node in any case. Immutable. Arrays
+/// hold a node name per slot; empty means none.
 /// </summary>
 /// <param name="Self">This node.</param>
 /// <param name="Targets">The node that this node currently forwards packets to.</param>
@@ -71,8 +74,8 @@ public sealed record SlotAssignment(
         for (var slot = 0; slot < table.Length; slot++)
         {
             var now = table[slot];
-            // Switches the target only when that is safe. A new holder that treats all packets of the slot as its own would reset the
-            // connections of a node that was only slow, not dead.
+            // Forward to the slot's new holder only when that is safe. A holder that treats all packets of the slot as its own would reset
+            // the connections of an old holder that was only slow, not dead.
             if (Of(now) == PeerSyncState.OnCurrentTable || Of(targets[slot]) == PeerSyncState.Gone
                 || (Of(targets[slot]) == PeerSyncState.Suspected
                     && Of(now) == PeerSyncState.OnPreviousTable

@@ -89,8 +89,8 @@ internal static class SlotStateMachine
         var isNew = state.Assignment is null
             || (state.Incarnation != incarnation && input.Snapshot.Owners().GetValueOrDefault(input.Vip.Name) != input.Self);
 
-        // A peer that suspected a live node may have sent new connections in its slots to other nodes, which thus held those slots briefly.
-        // A new node's initial tables already include this.
+        // A peer that wrongly suspected a node of being dead may have sent new connections in that node's slots elsewhere. Record those
+        // other nodes as brief holders of the slots. A node that has just joined skips this, because its initial tables include them.
         if (isNew)
             state = Initialize(state, input);
         foreach (var node in suspected.Where(node => !isNew && weights.ContainsKey(node)))

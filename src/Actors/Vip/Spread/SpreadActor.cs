@@ -185,7 +185,8 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             Timers.StartSingleTimer((nameof(PeerPhase.Stalled), life.Addresses[0]), SuspicionExpired.Instance, _timings.StallTimeout * 1.1);
         if (life.HasEnded)
         {
-            // The node's slots have already been failed over in the kernel, regardless of this actor's view of the cluster.
+            // The kernel rules have already moved the failed node's slots, independently of this actor. Discard the cached rules so that
+            // they are computed again.
             foreach (var entry in _state.Vips.Values)
                 (entry.Rules, entry.Slots) = (null, entry.Slots.Invalidate());
         }

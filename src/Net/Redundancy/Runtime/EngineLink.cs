@@ -256,8 +256,8 @@ internal sealed class EngineLink
             && (Watched.AsSpan().Contains(claim.Address) || (!claim.ReplyTo.IsNone && Watched.AsSpan().Contains(claim.ReplyTo))));
 
     /// <summary>
-    /// Whether a frame from a virtual MAC should be ignored. This applies to our own adverts, which no capture filter can distinguish from
-    /// a peer's, and to address claims for the virtual MAC, because adverts decide which node may make them.
+    /// True if a frame from a virtual MAC should be ignored. That applies to our own adverts, which the capture filter cannot distinguish
+    /// from a peer's. It also applies to ARP and NDP claims for the virtual MAC, because adverts alone decide which node holds that MAC.
     /// </summary>
     private bool IsEcho(ReadOnlySpan<byte> frame)
     {

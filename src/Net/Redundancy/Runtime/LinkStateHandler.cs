@@ -130,7 +130,7 @@ internal sealed class LinkStateHandler(
         {
             if (vips.BySlot[slot] is not { State.State: VipState.Master, HasAddresses: true } machine || !Holds(machine, notice))
                 continue;
-            // The next renewal restores it. Restoring it sooner would make "ip addr flush" fail after ten attempts.
+            // Leave restoring the address to the next renewal. Restoring it immediately would make "ip addr flush" fail after ten attempts.
             if (renewal.IsWithinLifetime)
                 background.ReportAddressRemoved(machine, notice.Removed);
         }

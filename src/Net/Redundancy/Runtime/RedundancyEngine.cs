@@ -112,7 +112,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
             return;
         }
 
-        // The VIP must not accept packets, so it opens only after its filter rules are installed.
+        // This VIP is configured not to accept packets, so open it only after its nftables drop rules are installed.
         _notifier.Post(() =>
         {
             if (_cleanup.Has(vip) && _acceptFilter.TryApply())
@@ -196,7 +196,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     private void CheckKernelState()
     {
-        // State removed by shutdown is not drift.
+        // Skip the check during shutdown, which removes kernel state on purpose.
         if (Volatile.Read(ref _isDisposed) != 0)
             return;
         _notifier.Delay(KernelStateMonitor.Interval, CheckKernelState);

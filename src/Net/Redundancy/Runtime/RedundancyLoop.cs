@@ -186,8 +186,8 @@ internal sealed class RedundancyLoop : IDisposable
         var next = Math.Min(timers, _peers.Next);
         Wait(next == TimerTable.Never ? -1 : Math.Max(0, next - Ticks.Now) * NanosecondsPerTick);
 
-        // Most wake-ups of an idle node are for a heartbeat and skip the full pass, because their cost depends on how much code they touch.
-        // Address renewal has no wake-up of its own and runs during one of these.
+        // Most wake-ups of an idle node are only for a heartbeat. They skip the full pass, because the cost of a wake-up depends on how
+        // much code it touches. Address renewal has no timer of its own and runs during one of these wake-ups.
         if (_ready != 0 || Math.Min(timers, _renewal.Next) <= Ticks.Now)
         {
             ProcessPending();

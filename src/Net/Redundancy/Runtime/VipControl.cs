@@ -116,7 +116,7 @@ internal sealed class VipControl(
         if (link.IsUp && link.UnavailableReason(vip.IsV6) is null)
             return;
 
-        // The state does not change, but without a notification subscribers would assume that this node can hold the VIP.
+        // The VIP stays in Initialize, but notify the subscribers anyway. Otherwise they would assume that this node can hold the VIP.
         stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
         notifier.Post(Notification.Transition(machine, VipState.Initialize, Ticks.Now));
     }

@@ -53,9 +53,9 @@ internal sealed class VipStepper(
     }
 
     /// <summary>
-    /// Lowers the priority to a backup's as soon as the VIP stops being Master. The actors would need milliseconds to request that, or
-    /// seconds while the node rejoins the cluster. With an owner's priority, this node would meanwhile preempt, without a handover, a
-    /// successor that lowers its own priority.
+    /// Lowers the priority to the backup range as soon as the VIP stops being Master. The actors would need milliseconds to request that,
+    /// or seconds while the node rejoins the cluster. If this node kept an owner's priority that long, it would preempt its successor
+    /// without a handover when the successor lowers its own priority.
     /// </summary>
     private void DropOwnerPriority(VipMachine machine)
     {

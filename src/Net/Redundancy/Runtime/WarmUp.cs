@@ -76,7 +76,7 @@ internal static class WarmUp
             loop.ProcessPending();
         }
 
-        // Skew_Time of priority 254 is below 0.1 ms.
+        // Busy-waiting is fine here, because the Skew_Time of priority 254 is below 0.1 ms.
         void PassUntilMaster()
         {
             while (link.Find(Vrid, vip.IsV6)!.State.State != VipState.Master)
@@ -84,7 +84,8 @@ internal static class WarmUp
         }
     }
 
-    // The simulated adverts use 10 ms. With an equally short local interval, JIT time would be logged as a stall.
+    // Uses an advert interval of 1 s, although the simulated adverts use 10 ms. With a 10 ms interval, JIT compilation would be logged as a
+    // stall.
     private static VipSettings Vip(IPAddress address) => new(
         "warm-up",
         Vrid,

@@ -12,8 +12,8 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     public static readonly long ClaimTimeout = Ticks.PerSecond * 3;
 
     /// <summary>
-    /// Delay before reacting to a claim, in microseconds. A node that preempts normally claims the address just before its advert, which
-    /// makes this node yield within the delay.
+    /// Delay before reacting when another host claims a VIP address by ARP or NDP, in microseconds. A preempting node claims the address
+    /// just before it sends its advert, and that advert makes this node yield within the delay.
     /// </summary>
     private const long Grace = 10_000;
 
@@ -95,8 +95,8 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     }
 
     /// <summary>
-    /// True if adverts show that another node took the address briefly, for example while this owner was stalled. One of the two yields
-    /// within an interval. If the adverts continue, the other node does not receive ours, and the conflict must be reported.
+    /// True if adverts show that another node took the address briefly, for example while this owner was stalled. One of the two nodes then
+    /// yields within an interval. If the adverts continue, the other node does not receive ours, and the conflict must be reported.
     /// </summary>
     private static bool IsBeingSettled(VipMachine machine) =>
         machine.LastAdvertAt > machine.Since

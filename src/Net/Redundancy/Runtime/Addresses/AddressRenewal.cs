@@ -4,8 +4,8 @@ using HaActors.Net.Redundancy.Runtime.Timing;
 namespace HaActors.Net.Redundancy.Runtime.Addresses;
 
 /// <summary>
-/// Renews the lifetime of held addresses, which expire automatically if this thread stops. Renewal runs during a heartbeat wake-up and has
-/// none of its own.
+/// Renews the lifetime of the VIP addresses that this node holds. They expire automatically if the redundancy thread stops. Renewal needs
+/// no timer of its own: it runs when the thread wakes for a heartbeat.
 /// </summary>
 internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses, VipStepper stepper, StallMeter stalls)
 {

@@ -15,7 +15,7 @@ internal sealed class ArpFilter(CrashCleanupList vips, Notifier notifier, Nft nf
 {
     private const string Description = $"nftables table {ArpScript.Table}";
 
-    // Coalesces the updates for VIPs that open together. No VIP becomes Master within this delay.
+    // Coalesces the updates for VIPs that open together. The delay is too short for any of them to become Master.
     private static readonly TimeSpan DebounceDelay = TimeSpan.FromMilliseconds(20);
 
     private readonly InterfaceChanges _changes = new();

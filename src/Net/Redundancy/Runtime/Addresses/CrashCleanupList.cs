@@ -91,7 +91,7 @@ internal sealed class CrashCleanupList(Notifier notifier, Nft nft)
         lock (_gate)
         {
             _isUpdatePending = false;
-            // The kernel removes owned tables when the process exits.
+            // If the nftables tables are owned by this process, the kernel removes them when it exits, so the crash guard need not.
             string[] rules = nft.OwnsTables
                 ? []
                 : [.. _open.Values.Any(RejectsPackets) ? [$"inet:{AcceptScript.Table}"] : Array.Empty<string>(), $"arp:{ArpScript.Table}"];

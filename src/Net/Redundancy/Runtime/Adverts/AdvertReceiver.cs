@@ -89,10 +89,12 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             return reason;
         if (!TryFind(link, packet, advert.Vhid, RedundancyProtocol.Carp, out var machine, out reason))
         {
-            // CARP carries the addresses only in its hash. Within a cluster, the same ID means the same VIP.
+            // A CARP advert carries the addresses only in its hash, so they cannot be compared. If the sender is a cluster node, the same
+            // ID is enough to identify the VIP.
             if (reason == DropReason.OtherProtocol && link.IsPeer(advert.Source))
             {
-                // Use the sender's own interval. Compared with our shorter one, the advert would be slow enough to count as a release.
+                // Evaluate the advert with the sender's own interval. With our shorter interval, the sender would look so slow that its
+                // advert would count as a release.
                 var interval = advert.AdvBase * MicrosecondsPerSecond;
                 _mismatchGuard.OnAdvert(
                     machine!,

@@ -30,7 +30,7 @@ internal sealed class AdvertSender(Notifier notifier)
         if (machine.Vip.UnicastPeers.IsEmpty)
         {
             Send(machine, path, priority);
-            // BSD's CARP has a timer for each family, and a Backup takes over when either expires.
+            // Advertise in both IP versions: BSD's CARP has a timer for each, and a Backup takes over when either expires.
             if (machine.Vip.Protocol == RedundancyProtocol.Carp
                 && machine.IsDualStack
                 && machine.Link.SourceOf(!machine.Vip.IsV6) is { IsNone: false } other)

@@ -26,7 +26,7 @@ internal sealed class CarpAdvertWriter
 
     public CarpKey Key { get; }
 
-    /// <summary>Writes the next advert; priority 0 is a bow-out.</summary>
+    /// <summary>Writes the next advert. Priority 0 writes the advert with which a CARP Master resigns.</summary>
     public int Write(Span<byte> frame, in AdvertPath path, byte priority)
     {
         var (advBase, advSkew) = priority == 0 ? (CarpAdvert.BowOut, CarpAdvert.BowOut) : (_advBase, CarpElection.AdvSkew(priority));

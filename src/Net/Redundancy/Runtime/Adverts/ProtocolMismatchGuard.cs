@@ -50,7 +50,7 @@ internal sealed class ProtocolMismatchGuard(VipStepper stepper, Notifier notifie
             return null;
         if (machine.Link.IsPeer(advert.Source) && isVrrp && advert.Priority != machine.State.Priority)
             return advert.Priority;
-        // Of two nodes, the one with the newer protocol yields, because the other may ignore its adverts.
+        // If two cluster nodes use different protocols, the one with the newer protocol yields, because the other may ignore its adverts.
         return vip.Password is not null || (vip.Protocol != RedundancyProtocol.Vrrp3 && machine.Link.IsPeer(advert.Source)) ? null
             : advert.Priority == 0 ? (byte)0 : byte.MaxValue;
     }

@@ -9,10 +9,10 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 /// </summary>
 internal sealed class AdvertThrottle(VipTable vips, VipStepper stepper)
 {
-    // An external router is silent for as long as it is a Backup.
+    // How long a router outside the cluster is assumed to be present after its last advert. It sends nothing while it is a Backup.
     private static readonly long ExternalRouterRetention = 3600 * Ticks.PerSecond;
 
-    // Fraction of a peer's heartbeats: about six within a few seconds.
+    // Above this fraction of lost heartbeats, adverts are not slowed. It equals about six lost heartbeats within a few seconds.
     private const double MaxLoss = 0.02;
 
     /// <summary>The number of other nodes in the cluster, whether or not their heartbeats arrive.</summary>

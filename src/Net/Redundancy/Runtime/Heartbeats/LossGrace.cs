@@ -9,7 +9,8 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 /// </summary>
 internal static class LossGrace
 {
-    // Microseconds: ten more adverts at the default interval. It is bounded because a live node may have released the VIP unnoticed.
+    // The longest extension, in microseconds; ten adverts at the default interval. There must be a limit, because a live Master may have
+    // released the VIP with an advert that was lost.
     private const long MaxExtension = 500_000;
 
     /// <summary>Handles an expired Master_Down_Timer. Returns true if the timer was restarted.</summary>

@@ -5,7 +5,8 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 /// <summary>Another cluster node, or one of its NICs, as seen on one local interface.</summary>
 internal sealed class Peer
 {
-    // This many heartbeat gaps, each within the timeout (microseconds) of the previous one, count as packet loss.
+    // The peer counts as lossy after this many gaps in its heartbeats, if each gap follows the previous one within the timeout
+    // (microseconds).
     private const int MinGaps = 3;
     private const long GapTimeout = 3_000_000;
 
