@@ -17,7 +17,7 @@ namespace HaActors.Actors.Tests;
 public sealed class LargeSiteTests : ActorTest
 {
     [Fact]
-    public void Timers_of_unused_features_run_at_the_report_interval()
+    public void Stick_table_and_rate_limit_timers_slow_down_when_those_features_are_unused()
     {
         var (timings, plain) = (new NodeTimings(), Samples.Settings("h1", []));
         var limit = new LimitSettings(
@@ -43,7 +43,7 @@ public sealed class LargeSiteTests : ActorTest
     }
 
     [Fact]
-    public void Kept_connections_of_vips_that_moved_one_after_the_other_are_counted_together()
+    public void Connection_counts_for_vips_moved_in_quick_succession_are_batched()
     {
         var moves = Enumerable.Range(0, 250).Select(i => TimeSpan.FromMilliseconds(10_000 + (2 * i)));
         Assert.Equal(

@@ -56,7 +56,7 @@ public sealed class CommandLineTests : CommandTest
     }
 
     [Fact]
-    public void Check_notes_an_interface_that_does_not_exist()
+    public void Check_warns_about_an_interface_that_does_not_exist()
     {
         var file = Files.Write("node.conf", "ha.node { interface = wlan7, address = 10.9.0.1 }");
         Assert.Equal(ExitStatus.Success, CheckCommand.Run(file, TestConfig.Machine, Output, Errors));
@@ -64,7 +64,7 @@ public sealed class CommandLineTests : CommandTest
     }
 
     [Fact]
-    public void Check_notes_programs_that_this_machine_cannot_run()
+    public void Check_warns_about_programs_that_this_machine_cannot_run()
     {
         Files.Write("cluster.key", ClusterKey.GenerateFileText());
         var plain = Files.Write("plain.sh", "#!/bin/sh");

@@ -7,7 +7,7 @@ namespace HaActors.Host.Tests;
 public sealed partial class DocumentedAlertsTests
 {
     [Fact]
-    public void Rules_of_the_manual_are_those_of_the_file()
+    public void Alerts_in_the_manual_match_the_Prometheus_rules_file()
     {
         var rows = Row()
             .Matches(File.ReadAllText(Path.Combine(Manual(), "monitoring.md")))

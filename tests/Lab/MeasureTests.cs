@@ -72,7 +72,7 @@ public sealed class MeasureTests
     }
 
     [Fact]
-    public void Duplicate_reply_bound_grows_while_higher_priority_adverts_are_lost()
+    public void Allowed_duration_of_duplicate_ARP_replies_grows_while_higher_priority_adverts_are_lost()
     {
         var table = new ArpReplyTracker(["a", "b"], [(Address, 51)]);
         table.OnAdvertSent(51, from: 0, rank: 200, At(0));
@@ -102,7 +102,8 @@ public sealed class MeasureTests
     [InlineData("a", 50, 200)]
     [InlineData("a", 400, 550)]
     [InlineData("c", 400, 200)]
-    public void Duplicate_reply_bound_grows_while_an_involved_external_router_is_stalled(string externalRouter, int advertEvery, int bound)
+    public void Allowed_duration_of_duplicate_ARP_replies_grows_while_an_involved_external_router_is_stalled(
+        string externalRouter, int advertEvery, int bound)
     {
         var table = new ArpReplyTracker(["a", "b", "c"], [(Address, 51)], externalRouter);
         for (var ms = 1000; ms <= 1500; ms += 10)

@@ -110,7 +110,7 @@ public sealed class MonitoringTests
     }
 
     [SkippableFact]
-    public void Metrics_are_served_by_DNS_name_and_pass_promtool_except_for_the_former_name()
+    public void Metrics_are_served_by_DNS_name_and_pass_promtool_except_for_one_legacy_metric()
     {
         RequireProgram("/usr/bin/promtool", "prometheus");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));

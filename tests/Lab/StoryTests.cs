@@ -9,10 +9,12 @@ namespace HaActors.Lab.Tests;
 public sealed class StoryTests
 {
     [SkippableFact]
-    public void Three_node_scenario_passes() => AssertScenarioPasses(ThreeNodes.Run, nodes: 3, addresses: 6);
+    public void Three_node_cluster_survives_the_failure_and_return_of_each_node() =>
+        AssertScenarioPasses(ThreeNodes.Run, nodes: 3, addresses: 6);
 
     [SkippableFact]
-    public void Two_node_scenario_passes() => AssertScenarioPasses(TwoNodes.Run, TwoNodes.Nodes, TwoNodes.Addresses);
+    public void Two_node_cluster_survives_the_failure_of_each_node_and_a_blocked_cluster_port() =>
+        AssertScenarioPasses(TwoNodes.Run, TwoNodes.Nodes, TwoNodes.Addresses);
 
     private static void AssertScenarioPasses(Action<ScenarioReporter, LabSite> run, int nodes, int addresses)
     {

@@ -17,7 +17,7 @@ public sealed class AcmeActorTests : ActorTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Keys_are_accepted_and_orders_allowed_only_with_authenticated_peers(bool isAuthenticated)
+    public void Acme_keys_are_accepted_and_certificates_ordered_only_if_peers_are_authenticated(bool isAuthenticated)
     {
         Deliver(Join(Snapshots.Of(2), isAuthenticated), Account);
 
@@ -42,7 +42,7 @@ public sealed class AcmeActorTests : ActorTest
     }
 
     [Fact]
-    public void Digest_counts_only_for_the_incarnation_that_sent_it()
+    public void Digest_that_a_peer_sent_before_its_restart_is_ignored()
     {
         var actor = Join(Snapshots.Of(2));
         Deliver(actor, new AcmeDigest("h2/1", Table.Digest.Hash, []));
@@ -56,14 +56,14 @@ public sealed class AcmeActorTests : ActorTest
     [Theory]
     [InlineData(3, false)]
     [InlineData(2, true)]
-    public void Unreachable_node_delays_orders_only_if_the_rest_is_no_majority(int nodes, bool waits)
+    public void Unreachable_node_delays_certificate_orders_only_if_the_other_nodes_lack_a_majority(int nodes, bool waits)
     {
         Deliver(Join(Snapshots.Of(nodes).With("h2", node => node with { Reachable = false })), Account);
         Assert.Equal(waits, Table.Peers.OrderDelay > TimeSpan.Zero);
     }
 
     [Fact]
-    public void Orderer_has_the_certificate_configured_and_changes_after_a_failure()
+    public void Certificate_is_ordered_by_a_node_that_has_it_configured_and_by_another_after_a_failure()
     {
         var peers = new AcmePeers([new("h1", new("", "", [])), new("h2", new("", "", ["id"]))], default, 0);
         var renewal = new AcmeRenewal("id", 0, []);

@@ -8,7 +8,7 @@ namespace HaActors.Actors.Tests.Admin;
 public sealed class AdminActorTests : VirtualTimeTest
 {
     [Fact]
-    public void Status_is_not_good_before_the_first_snapshot()
+    public void Status_reports_starting_until_the_first_cluster_snapshot_arrives()
     {
         var admin = Start(AdminActor.Props(Samples.Settings("h1", []), Services.LocalStatus, Clock));
 

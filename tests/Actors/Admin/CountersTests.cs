@@ -18,7 +18,7 @@ public sealed class CountersTests : ActorTest
     private static readonly Address RemoteAddress = new("akka.tcp", "ha", "10.77.0.12", 4053);
 
     [Fact]
-    public async Task Adverts_and_the_reasons_of_dropped_ones_are_shown()
+    public async Task Advert_counters_are_shown_with_drop_reasons()
     {
         ((FakeRedundancyEngine)Services.Redundancy).Counters = new RedundancyCounters(
             7, 5, ImmutableSortedDictionary<string, long>.Empty.Add("BadChecksum", 2), TimeSpan.FromMilliseconds(3), 1)
@@ -40,7 +40,7 @@ public sealed class CountersTests : ActorTest
     }
 
     [Fact]
-    public async Task Lines_that_the_session_log_lost_are_shown()
+    public async Task Number_of_lost_session_log_lines_is_shown()
     {
         DataPlane.LostLogLines = 3;
 
@@ -117,10 +117,11 @@ public sealed class CountersTests : ActorTest
     [InlineData("Association with remote system akka.tcp://ha@h2:4053 has failed", "Association with remote system")]
     [InlineData("not this remoting's magic: 0x47455420", "not this remoting's magic")]
     [InlineData("Disassociated", "Disassociated")]
-    public void Causes_are_classified_without_their_details(string cause, string kind) => Assert.Equal(kind, CountersActor.KindOf(cause));
+    public void Failure_reason_is_stripped_of_addresses_and_other_details(string cause, string kind) =>
+        Assert.Equal(kind, CountersActor.KindOf(cause));
 
     [Fact]
-    public void Number_of_reasons_is_limited()
+    public void Reasons_beyond_the_counter_limit_are_counted_as_other()
     {
         var tally = new EventTally();
         for (var i = 0; i < EventTally.MaxCounters + 50; i++)

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Tests.Admin;
 public sealed class NodeTableTests
 {
     [Fact]
-    public void Lateness_of_each_redundancy_thread_is_in_the_nodes_report_and_all_tables()
+    public void Node_table_shows_the_late_wake_ups_of_a_peers_redundancy_thread()
     {
         var snapshot = Snapshots.Of(2);
         var counters = new RedundancyCounters(0, 0, ImmutableSortedDictionary<string, long>.Empty, TimeSpan.FromMilliseconds(312.34), 7);

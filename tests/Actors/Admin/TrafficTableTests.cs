@@ -95,7 +95,7 @@ public sealed class TrafficTableTests
     }
 
     [Fact]
-    public void Server_that_a_new_process_has_not_used_keeps_its_counts()
+    public void Server_counters_are_kept_when_a_restarted_node_reports_none()
     {
         Report("h2", began: 1, Counters);
         Report("h2", began: 2, new DataPlaneCounters([], []));

@@ -15,7 +15,7 @@ public sealed class VipTableTests
     [Theory]
     [InlineData(false, "eth0")]
     [InlineData(true, "vrrp.51 00:00:5e:00:01:33")]
-    public void Link_is_the_interface_or_that_of_the_virtual_mac(bool isVirtual, string link)
+    public void Link_column_shows_the_interface_or_the_virtual_mac_device(bool isVirtual, string link)
     {
         var vip = Samples.Vip("web", 51) with
         {
@@ -27,7 +27,7 @@ public sealed class VipTableTests
     }
 
     [Fact]
-    public void Node_without_a_cluster_names_itself_as_the_owner_of_what_it_serves()
+    public void Node_without_a_cluster_is_shown_as_owner_of_the_vips_it_is_master_for()
     {
         var master = new VipMessages.VipStateChanged("v1", VipState.Master, 100, DateTimeOffset.UnixEpoch, "nobody else was heard");
         var table = ClusterTables.Vips(
@@ -39,7 +39,7 @@ public sealed class VipTableTests
     }
 
     [Fact]
-    public void Node_without_slots_is_listed_while_it_has_connections()
+    public void Connections_of_a_node_are_listed_even_if_it_has_no_hash_slots()
     {
         var snapshot = Snapshots.Of(3)
             .Reporting(

@@ -5,7 +5,7 @@ namespace HaActors.Actors.Tests.Cluster;
 public sealed class ClusterSnapshotTests
 {
     [Fact]
-    public void Owners_reflect_new_reports_after_an_earlier_query()
+    public void Updated_snapshot_returns_the_new_vip_owners_and_the_original_is_unchanged()
     {
         var before = Snapshots.Of(2).Owning("h2", "v1");
         Assert.Equal("h2", before.Owners()["v1"]);
@@ -16,7 +16,7 @@ public sealed class ClusterSnapshotTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Route_has_not_left_a_node_whose_claim_may_still_take_effect(bool hasLateClaim)
+    public void Vip_does_not_count_as_routed_away_while_the_nodes_own_route_request_may_still_take_effect(bool hasLateClaim)
     {
         var route = new RouteStatus("v1", "hoster", IsRouted: false, "", "", 0);
         var snapshot = Snapshots.Of(2)

@@ -24,7 +24,7 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void Plan_of_another_leader_is_not_endorsed()
+    public void Plan_from_a_node_that_is_not_the_leader_is_rejected()
     {
         var snapshot = Following(Following(Snapshots.Of(3, First, leader: 2), "h2", 2), "h3", 3);
 
@@ -33,11 +33,11 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void Plan_of_a_former_leader_is_endorsed_if_the_current_one_has_it() =>
+    public void Plan_of_a_former_leader_is_accepted_if_the_current_leader_uses_it() =>
         Assert.True(Quorum.Endorses(Snapshots.Of(3, First, leader: 2), First));
 
     [Fact]
-    public void Leader_waits_for_the_intent_that_its_peers_report()
+    public void Leader_does_not_plan_until_it_has_the_operator_commands_that_its_peers_have()
     {
         var drained = OperatorIntent.Empty.With(IntentKey.Drain, "h3", OperatorIntent.Drained);
         var snapshot = Snapshots.Of(3).Reporting("h2", report => report with { IntentDigest = drained.Digest });
@@ -49,7 +49,7 @@ public sealed class QuorumTests
     [Theory]
     [InlineData(true, SiteShare.MajorityOfRemaining)]
     [InlineData(false, SiteShare.Half)]
-    internal void Node_that_left_gracefully_leaves_a_majority_of_the_remaining_nodes(bool hasLeft, SiteShare share)
+    internal void Node_that_left_gracefully_no_longer_counts_towards_the_quorum(bool hasLeft, SiteShare share)
     {
         var snapshot = Snapshots.Of(1).With(AbsenceTable.Empty.WithLocalEntry("h2", "127.77.0.12:1", hasLeft, DateTimeOffset.UnixEpoch));
 

@@ -18,7 +18,7 @@ public sealed class CommandActorTests : ActorTest
     private static readonly Plan Draining = First with { Epoch = 2, Drains = ["h2"] };
 
     [Fact]
-    public void Drain_is_acknowledged_when_it_is_written_and_planned()
+    public void Drain_command_is_acknowledged_once_it_is_stored_and_part_of_a_plan()
     {
         var commands = StartWith(CreateSnapshot(2, First));
 
@@ -31,7 +31,7 @@ public sealed class CommandActorTests : ActorTest
     }
 
     [Fact]
-    public void Stored_drain_is_not_reported_as_refused_when_no_plan_follows()
+    public void Stored_drain_command_succeeds_even_if_no_leader_makes_a_plan_in_time()
     {
         var commands = StartWith(CreateSnapshot(2, First), Timings with { MoveTimeout = TimeSpan.FromSeconds(1) });
         Services.Intent.Current = OperatorIntent.Empty.With(IntentKey.Drain, "h2", OperatorIntent.Drained);
@@ -47,7 +47,7 @@ public sealed class CommandActorTests : ActorTest
     }
 
     [Fact]
-    public void Drain_is_written_once_a_leader_of_the_earlier_release_is_gone()
+    public void Drain_command_is_not_stored_while_the_leader_runs_an_older_release()
     {
         var commands = StartWith(CreateSnapshot(2, First, leader: 2).With("h2", node => node with { IsLegacy = true }));
 
@@ -60,7 +60,7 @@ public sealed class CommandActorTests : ActorTest
     }
 
     [Fact]
-    public void Leader_writes_the_request_of_a_node_of_the_earlier_release()
+    public void Leader_stores_a_pin_request_from_a_node_that_runs_an_older_release()
     {
         StartWith(CreateSnapshot(2, First)).Tell(new ClusterMessages.PinVip("v1", "h2"));
 

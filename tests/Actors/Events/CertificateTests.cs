@@ -29,7 +29,7 @@ public sealed class CertificateTests : ActorTest
     }
 
     [Fact]
-    public void Cluster_certificate_is_reported_as_loaded()
+    public void Expiry_warning_is_raised_for_the_loaded_cluster_certificate()
     {
         var loaded =
             new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "renew it and restart the node");
@@ -67,7 +67,7 @@ public sealed class CertificateTests : ActorTest
     }
 
     [Fact]
-    public void Warning_is_an_event_of_its_subject()
+    public void Certificate_warning_is_listed_in_the_events_of_its_frontend()
     {
         var log = Start(EventLogActor.Props(Replication));
         log.Tell(new EventMessages.WarningRaised("www", "the certificate soon.pem ends"));
@@ -112,7 +112,7 @@ public sealed class CertificateTests : ActorTest
     [InlineData(6, 1)]
     [InlineData(45, 7.5)]
     [InlineData(365, 14)]
-    public void Warning_period_scales_with_the_lifetime(int lifetimeDays, double warningDays)
+    public void Expiry_warning_period_scales_with_the_certificate_lifetime(int lifetimeDays, double warningDays)
     {
         var certificate = new CertificateExpiry("", "", "", Now, "") { NotBefore = Now.AddDays(-lifetimeDays) };
         Assert.Null(certificate.Warning(Now.AddDays(-warningDays - 0.01)));

@@ -75,7 +75,7 @@ public sealed class EventLogTests : ActorTest
     }
 
     [Fact]
-    public void Repeated_event_does_not_flush_the_history()
+    public void Repeated_event_does_not_evict_other_events()
     {
         var log = Start(EventLogActor.Props(Replication));
         log.Tell(new EventMessages.CommandExecuted("app/s1", "maint, by pbm"));
@@ -199,7 +199,7 @@ public sealed class EventLogTests : ActorTest
     }
 
     [Fact]
-    public void Events_from_a_clock_that_is_ahead_are_evicted_in_turn()
+    public void Event_with_a_future_timestamp_is_evicted_in_arrival_order()
     {
         var buffer = new EventBuffer(1);
         buffer.Add(Event(9000), nowUnixMs: 100);
@@ -209,7 +209,7 @@ public sealed class EventLogTests : ActorTest
     }
 
     [Fact]
-    public void Many_subjects_of_one_kind_do_not_flush_other_kinds()
+    public void Flood_of_events_of_one_kind_does_not_evict_other_kinds()
     {
         var buffer = new EventBuffer(5);
         buffer.Add(Event(1), long.MaxValue);

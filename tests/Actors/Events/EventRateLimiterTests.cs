@@ -29,7 +29,7 @@ public sealed class EventRateLimiterTests
     }
 
     [Fact]
-    public void Flood_hides_neither_other_subjects_nor_other_messages()
+    public void Flood_of_one_message_does_not_suppress_other_messages_or_other_subjects()
     {
         for (var i = 0; i < EventRateLimiter.Burst + 2; i++)
             Filter(0, "web", "address conflict");
@@ -39,11 +39,11 @@ public sealed class EventRateLimiterTests
     }
 
     [Fact]
-    public void Texts_that_never_repeat_are_limited_too() =>
+    public void Events_with_unique_texts_are_also_rate_limited() =>
         Assert.Equal(EventRateLimiter.Burst, Enumerable.Range(1, 200).Sum(i => Filter(0, "web", new string('x', i)).Count));
 
     [Fact]
-    public void Numbered_subjects_share_one_limit() =>
+    public void Subjects_that_differ_only_in_a_number_share_one_rate_limit() =>
         Assert.Equal(EventRateLimiter.Burst, Enumerable.Range(1, 200).Sum(i => Filter(0, $"session {i}", "killed").Count));
 
     [Fact]

@@ -7,11 +7,11 @@ namespace HaActors.Actors.Tests.Events;
 public sealed class InitialHealthEventTests
 {
     [Fact]
-    public void Small_backend_names_every_server() =>
+    public void Small_backend_logs_one_event_per_server() =>
         Assert.Equal(Enumerable.Range(1, 20).Select(i => $"app/s{i} up: L4OK"), Between(null, Backend(20, last: HealthState.Up)));
 
     [Fact]
-    public void Large_backend_summarizes_healthy_servers_once_all_are_checked_and_names_the_rest()
+    public void Large_backend_logs_one_summary_for_healthy_servers_and_one_event_per_failed_server()
     {
         var (waiting, allChecked) = (Backend(21, last: HealthState.Starting), Backend(21, last: HealthState.Down));
 

@@ -102,7 +102,7 @@ public sealed class GossipActorTests : ActorTest
     }
 
     [Fact]
-    public void Restarted_peer_receives_the_full_state_and_a_duplicate_name_is_not_a_restart()
+    public void Full_state_is_sent_to_a_restarted_peer_but_not_when_a_second_node_uses_the_peers_name()
     {
         using var received = new BlockingCollection<object>();
         using var receivedAfterRestart = new BlockingCollection<object>();
@@ -127,7 +127,7 @@ public sealed class GossipActorTests : ActorTest
     }
 
     [Fact]
-    public void Node_reports_the_vips_whose_connections_it_keeps()
+    public void Node_report_lists_moved_vips_whose_connections_the_node_still_serves()
     {
         Services.Moves.Set(Samples.Vip("web"), HandoverState.Initial with { Keeping = new Keeping(1, "h2", null, true, 0) });
         Services.Moves.Set(Samples.Vip("mail"), HandoverState.Initial);

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Tests.Gossip;
 public sealed class LocalNodeStateTests
 {
     [Fact]
-    public void Vip_that_was_shut_down_on_purpose_is_not_reported_as_idle()
+    public void Vip_with_a_link_down_is_reported_as_idle_but_a_deliberately_stopped_vip_is_not()
     {
         var facts = LocalNodeState.Initial(Samples.Settings("h1", Samples.Vips(3)));
         facts = facts with

@@ -29,7 +29,7 @@ public sealed class ReportComparerTests
 
     [Theory]
     [MemberData(nameof(News))]
-    public void Actionable_difference_counts_as_a_change(
+    public void Reports_that_differ_in_a_significant_field_are_not_equivalent(
         string what, Func<ClusterMessages.NodeReport, ClusterMessages.NodeReport> change) =>
         Assert.False(change(Report()).IsEquivalentTo(Report()), what);
 
@@ -46,7 +46,7 @@ public sealed class ReportComparerTests
     }
 
     [Fact]
-    public void Snapshot_is_changed_if_one_of_its_reports_is()
+    public void Snapshots_differ_only_if_a_node_report_differs_significantly()
     {
         var before = Snapshots.Of(2);
         var report = before.Reports["h2"];

@@ -42,7 +42,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Supervisor_checks_every_server_and_escalates_nothing()
+    public void Health_supervisor_starts_a_check_for_every_server()
     {
         Start(HealthSupervisor.Props(Samples.Settings("h1", []), Services.Health, Timings));
 
@@ -51,7 +51,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Unassigned_node_probes_until_first_success_then_uses_peer_results()
+    public void Node_not_assigned_to_probe_a_server_uses_peer_results_after_its_first_successful_probe()
     {
         var check = StartFirstCheck(Samples.Backend);
         Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);
@@ -85,7 +85,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Unassigned_node_probes_when_no_assigned_peer_reports()
+    public void Node_not_assigned_to_probe_a_server_probes_it_if_no_assigned_peer_reports()
     {
         var check = StartFirstCheck(Samples.Backend);
         Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);
@@ -245,7 +245,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Names_that_collide_when_hyphenated_get_separate_checks_and_agents()
+    public async Task Servers_whose_backend_and_server_names_concatenate_identically_get_separate_checks()
     {
         var starts = new RecordingScheduler();
         var server = Samples.Backend.Servers[0] with

@@ -54,7 +54,7 @@ public sealed class SharedProbingTests : ActorTest
     }
 
     [Fact]
-    public void Second_hand_result_is_ignored() =>
+    public void Peer_result_is_ignored_if_the_peer_did_not_probe_the_server_itself() =>
         Assert.Null(SharedProbing.PeerHealthOf(SnapshotWith("h2:up", "Unknown"), "h1", new ServerName("app", "s1"), ServerAddress, ["h2"]));
 
     [Theory]

@@ -19,7 +19,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(2)) with { Backends = [BackendOf(Many)] };
 
     [Fact]
-    public async Task Other_servers_are_probed_when_every_address_has_an_owner()
+    public async Task Only_one_server_is_probed_at_startup_until_every_vip_has_an_owner()
     {
         var health = Start(HealthSupervisor.Props(Settings, Services.Health, LongSampleTimeout));
         Assert.True(Expect<HealthMessages.ServerChecked>() is { Server: "s0", State: HealthState.Up, IsSample: true });
@@ -33,7 +33,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     }
 
     [Fact]
-    public void Other_servers_are_probed_immediately_if_the_sample_fails()
+    public void All_servers_are_probed_immediately_if_the_first_probed_server_fails()
     {
         Probes.Set("s0", ProbeCode.L4CON);
 
@@ -43,7 +43,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     }
 
     [Fact]
-    public void Other_servers_do_not_wait_for_ever_for_an_address_without_owner()
+    public void Deferred_probes_start_after_a_timeout_if_a_vip_has_no_owner()
     {
         Start(HealthSupervisor.Props(Settings, Services.Health, Timings with { DeferredChecksTimeout = TimeSpan.FromMilliseconds(50) }));
 
@@ -51,7 +51,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     }
 
     [Fact]
-    public void Checks_restarted_after_a_fault_take_no_sample()
+    public void Checks_restarted_after_an_actor_failure_defer_no_probes()
     {
         var backend = BackendOf(2);
         var checks = Start(
@@ -70,7 +70,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     [InlineData(Many - 1, 2, false)]
     [InlineData(Many, 0, false)]
     [InlineData(Many, 2, true)]
-    public void Sampling_is_skipped_with_few_servers_without_vips_or_after_startup(int servers, int vips, bool knowsOne)
+    public void Probes_are_not_deferred_with_few_servers_without_vips_or_after_startup(int servers, int vips, bool knowsOne)
     {
         var backend = BackendOf(servers);
         if (knowsOne)
@@ -83,7 +83,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     }
 
     [Fact]
-    public void Sample_server_does_not_receive_all_traffic()
+    public void Unprobed_servers_stay_in_the_pool_while_only_the_sample_server_has_been_probed()
     {
         var actor = Start(BackendActor.Props(BackendOf(30), Settings.Node, Services.Traffic, isNew: true));
 
@@ -97,7 +97,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     }
 
     [Fact]
-    public void Sample_server_does_not_receive_all_traffic_after_a_reload()
+    public void Reload_does_not_reduce_the_pool_to_the_only_server_probed_so_far()
     {
         Start(HealthSupervisor.Props(Settings, Services.Health, LongSampleTimeout));
         Expect<HealthMessages.ServerChecked>();

@@ -6,7 +6,7 @@ namespace HaActors.Actors.Tests.Intent;
 public sealed class IntentActorTests : ActorTest
 {
     [Fact]
-    public async Task Unusable_store_is_tried_at_startup_and_retried_without_a_command()
+    public async Task Failed_store_write_at_startup_is_retried_automatically()
     {
         var store = new FailingStore();
         var timings = Timings with { IntentWriteTimeout = TimeSpan.FromMilliseconds(10) };

@@ -11,7 +11,7 @@ public sealed class LegacyIntentTests
         Plan.None with { Epoch = 5, Leader = "old", Drains = ["h3"], Pins = Plan.None.Pins.Add("v1", "h2") };
 
     [Fact]
-    public void Plan_of_the_earlier_release_replaces_drains_and_pins()
+    public void Newer_plan_from_an_older_release_replaces_the_imported_drains_and_pins()
     {
         var intent = Import(Import(OperatorIntent.Empty, Legacy with { Epoch = 4, Drains = ["h1"] }), Legacy);
 
@@ -20,7 +20,7 @@ public sealed class LegacyIntentTests
     }
 
     [Fact]
-    public void Plan_of_a_node_that_started_alone_removes_nothing()
+    public void Plan_of_a_node_that_started_alone_removes_no_drains_or_pins()
     {
         var intent = Import(Import(OperatorIntent.Empty, Legacy), Plan.None with { Origin = 100, Epoch = 1, Leader = "alone" });
 
@@ -39,7 +39,7 @@ public sealed class LegacyIntentTests
     }
 
     [Fact]
-    public void Leader_does_not_plan_before_the_import()
+    public void Leader_does_not_plan_until_the_drains_and_pins_of_an_older_release_are_imported()
     {
         var picture = Snapshots.Of(3, Legacy);
 
@@ -48,7 +48,7 @@ public sealed class LegacyIntentTests
     }
 
     [Fact]
-    public void Records_are_imported_and_their_echo_changes_nothing()
+    public void Importing_the_same_legacy_overrides_again_does_not_undo_a_later_command()
     {
         TrafficOverride[] records = [new("", "www", "drain", -1, 7, "h2"), new("app", "s1", "maint", 50, 9, "h2")];
 

@@ -18,7 +18,7 @@ public sealed class OperatorIntentTests
     }
 
     [Fact]
-    public void Weight_alone_leaves_the_configured_state()
+    public void Weight_override_does_not_change_the_configured_admin_state()
     {
         var overrides = Empty.With(IntentKey.ServerWeight, "app/s1", "7").Overrides;
 
@@ -27,7 +27,7 @@ public sealed class OperatorIntentTests
     }
 
     [Fact]
-    public void Unset_weight_is_the_configured_one() => Assert.Equal(
+    public void Clearing_a_weight_override_restores_the_configured_weight() => Assert.Equal(
         100,
         Empty.With(IntentKey.ServerWeight, "app/s1", "7").With(IntentKey.ServerWeight, "app/s1", "").Overrides.WeightOf("app", "s1", 100));
 
@@ -78,7 +78,7 @@ public sealed class OperatorIntentTests
     }
 
     [Fact]
-    public void Unknown_kind_survives_the_wire()
+    public void Entry_of_an_unknown_kind_survives_a_serialization_round_trip()
     {
         var shard = IntentShard.Of(Empty.With("of-a-later-release", "x", "y").Entries.Values);
 
@@ -95,7 +95,7 @@ public sealed class OperatorIntentTests
     }
 
     [Fact]
-    public void Two_shards_of_a_full_intent_fit_in_one_frame()
+    public void Shard_of_a_full_operator_state_serializes_to_at_most_60_kB()
     {
         var random = new Random(1);
         var entries = Enumerable.Range(0, OperatorIntent.MaxEntries).Select(i =>

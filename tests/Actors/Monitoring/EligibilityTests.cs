@@ -20,7 +20,7 @@ public sealed class EligibilityTests
     };
 
     [Fact]
-    public void VIP_that_the_leader_lacks_is_planned_and_can_be_moved()
+    public void VIP_missing_from_the_leaders_configuration_is_planned_and_can_be_moved()
     {
         var site = new MixedSite(FourVips, Full, Full);
 
@@ -44,7 +44,7 @@ public sealed class EligibilityTests
         Assert.Equal(["h2", "h3"], new MixedSite(Full, MoreBackends, MoreBackends).Ranked("v1"));
 
     [Fact]
-    public void Frontend_on_one_address_matters_only_for_that_VIP()
+    public void Node_that_lacks_a_frontend_bound_to_one_VIP_stays_eligible_for_other_VIPs()
     {
         var bound = Full with { Frontends = [Samples.Frontend with { Binds = [new IPEndPoint(Full.Vips[0].Addresses[0].Address, 80)] }] };
         var site = new MixedSite(bound, bound, NoFrontend);
@@ -53,14 +53,14 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Incomplete_node_of_a_pair_remains_the_successor() =>
+    public void Node_that_lacks_a_frontend_remains_the_backup_in_a_two_node_cluster() =>
         Assert.All(new MixedSite(NoFrontend, Full).Plan.Rankings.Values, ranking => Assert.Equal("h2 h1", string.Join(' ', ranking.Nodes)));
 
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]
-    public void Rolling_addition_or_rename_moves_nothing(int nodes)
+    public void Rolling_reload_that_adds_or_renames_frontends_and_backends_moves_no_VIP(int nodes)
     {
         var renamed = Full with
         {
@@ -75,7 +75,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Node_that_a_rollout_has_skipped_loses_its_VIPs_after_the_rollout_time()
+    public void Node_that_misses_a_new_frontend_port_loses_its_VIPs_after_the_rollout_grace_period()
     {
         var site = new MixedSite(Full, Full, Full);
         site.Reload(1, MorePorts);
@@ -90,7 +90,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Port_of_a_minority_attracts_no_VIPs_and_keeps_those_that_it_serves()
+    public void Port_added_on_one_node_only_moves_no_VIP_and_blocks_moves_to_nodes_without_it()
     {
         var site = new MixedSite(Full, Full, Full);
         site.Reload(1, MorePorts);
@@ -102,14 +102,14 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Nodes_that_each_lack_something_are_all_ranked()
+    public void All_nodes_stay_eligible_if_each_lacks_a_frontend_port_of_another()
     {
         var other = Full with { Frontends = [Samples.Frontend with { Binds = [new IPEndPoint(IPAddress.Any, 8080)] }] };
         Assert.All(new MixedSite(Full, other).Input.Nodes, node => Assert.Empty(node.Gaps));
     }
 
     [Fact]
-    public void Node_of_an_earlier_version_is_assumed_to_have_what_the_leader_has()
+    public void Node_of_an_older_version_is_assumed_to_have_the_leaders_configuration()
     {
         var site = new MixedSite(FourVips, Full, null);
 
@@ -118,7 +118,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Group_goes_to_the_node_that_has_all_its_VIPs()
+    public void Vip_group_goes_to_the_node_that_has_all_its_VIPs_configured()
     {
         var all = Full with { Vips = [.. Samples.Vips(2).Select(vip => vip with { Together = "both" })] };
         var site = new MixedSite(all with { Vips = [all.Vips[0]] }, all);
@@ -127,7 +127,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Planner_waits_for_a_catalog_that_is_needed()
+    public void Planning_waits_until_a_node_with_a_different_configuration_has_reported_its_contents()
     {
         var snapshot = new MixedSite(FourVips, Full).Snapshot;
 

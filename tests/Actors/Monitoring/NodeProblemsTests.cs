@@ -11,7 +11,7 @@ public sealed class NodeProblemsTests
     public NodeProblemsTests() => _problems = new NodeProblems(_clock);
 
     [Fact]
-    public void Repeated_problem_keeps_its_start_time_and_is_one_change()
+    public void Problem_raised_twice_keeps_its_start_time_and_fires_one_change_event()
     {
         var (start, changes) = (_clock.GetUtcNow(), 0);
         _problems.Changed += () => changes++;
@@ -37,7 +37,7 @@ public sealed class NodeProblemsTests
     }
 
     [Fact]
-    public void Lifetime_counts_from_the_last_raise()
+    public void Raising_a_problem_again_restarts_its_expiry_timer()
     {
         for (var i = 0; i < 2; i++)
         {

@@ -31,12 +31,12 @@ public sealed class ObservedProblemsTests
     public void Healthy_cluster_has_no_problems() => Assert.Empty(After(10, Healthy));
 
     [Fact]
-    public void Nodes_of_an_earlier_version_are_no_problem() =>
+    public void Node_of_an_older_version_is_not_reported_as_a_problem() =>
         Assert.Empty(After(10, Healthy.Reporting("h2", report => report with { Observed = null })
             .With("h2", node => node with { Address = node.Address.WithHost("10.0.0.2") })));
 
     [Fact]
-    public void Second_owner_is_bad_only_after_the_time_of_a_planned_move()
+    public void Two_owners_of_a_VIP_are_reported_only_after_the_overlap_allowed_for_a_planned_move()
     {
         var snapshot = Healthy.Owning("h2", "v1", "v2");
         Assert.Empty(After(0.3, snapshot));
@@ -64,12 +64,12 @@ public sealed class ObservedProblemsTests
             text, Assert.Single(After(0, Observing(Healthy, "h2", wire => wire with { Rivals = [new("v2", address)] }))).Text);
 
     [Fact]
-    public void Loss_between_two_other_nodes_is_shown() => Assert.StartsWith(
+    public void Heartbeat_loss_between_two_other_nodes_is_reported() => Assert.StartsWith(
         "heartbeats from h3 to h2 are being lost.",
         Assert.Single(After(0, Observing(Healthy, "h2", wire => wire with { Lossy = ["10.0.0.3"] }))).Text);
 
     [Fact]
-    public void Silence_of_a_node_that_stops_or_takes_part_in_no_election_is_no_problem()
+    public void Missing_heartbeats_are_not_reported_for_a_stopping_node_or_a_node_without_VIPs()
     {
         var snapshot = Observing(Healthy, "h1", wire => wire with { Silent = ["10.0.0.3"] });
 
@@ -103,13 +103,13 @@ public sealed class ObservedProblemsTests
     [Theory]
     [InlineData(1, false)]
     [InlineData(5, true)]
-    public void Node_outside_the_cluster_warns_after_the_time_to_join(int seconds, bool warns) => Assert.Equal(
+    public void Node_that_has_not_joined_the_cluster_warns_after_a_grace_period(int seconds, bool warns) => Assert.Equal(
         warns,
         NetworkProblems.Rows(Observe(ClusterSnapshot.Empty(Healthy.View.Self)), TimeSpan.FromSeconds(seconds))
             .Any(row => row.Kind == "not-a-member"));
 
     [Fact]
-    public void Owner_that_alone_finds_all_servers_down_is_bad()
+    public void Problem_is_reported_if_only_the_VIP_owner_sees_all_servers_down()
     {
         var snapshot = new[] { ("h1", "up"), ("h2", "down") }.Aggregate(
             Healthy,
@@ -120,7 +120,7 @@ public sealed class ObservedProblemsTests
     }
 
     [Fact]
-    public void Owner_that_lacks_a_frontend_is_bad_and_one_that_awaits_a_rollout_is_a_warning()
+    public void Missing_frontend_on_a_VIP_owner_is_critical_but_only_a_warning_during_a_rollout()
     {
         var site = new MixedSite(MixedSite.Full, MixedSite.Full, MixedSite.NoFrontend);
         var row = Assert.Single(
@@ -139,7 +139,7 @@ public sealed class ObservedProblemsTests
         Assert.Equal("cannot-own", Assert.Single(After(0, Healthy.Idle("h2", "v1"))).Kind);
 
     [Fact]
-    public void Peer_that_receives_nothing_is_shown_without_its_report()
+    public void One_way_heartbeat_loss_is_reported_without_a_report_from_the_affected_peer()
     {
         _wire = _wire with { Peers = _wire.Peers.SetItem(0, new(["10.0.0.2"], HeartbeatReception.OneWay)) };
 
@@ -150,7 +150,7 @@ public sealed class ObservedProblemsTests
     }
 
     [Fact]
-    public void Different_keys_are_fetched_in_pages_and_named()
+    public void Configuration_mismatch_between_nodes_is_reported_with_the_differing_keys()
     {
         ImmutableArray<KeyDigest> common =
             [.. Enumerable.Range(0, 200).Select(i => new KeyDigest($"ha.backends.app.servers.s{i}.address", i))];

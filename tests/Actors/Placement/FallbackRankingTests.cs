@@ -18,7 +18,7 @@ public sealed class FallbackRankingTests
     }
 
     [Fact]
-    public void Vips_without_a_home_are_assigned_evenly_in_name_order()
+    public void Vips_without_a_home_node_are_assigned_round_robin_in_name_order()
     {
         var vips = Samples.Vips(6).Select(vip => vip with { Eligible = ["h1", "h2", "h3"] }).ToImmutableArray();
 

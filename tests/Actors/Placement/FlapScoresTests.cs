@@ -45,7 +45,7 @@ public sealed class FlapScoresTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Address_that_a_stopping_node_hands_over_does_not_flap(bool stopping)
+    public void Vip_handover_by_a_stopping_node_does_not_count_as_flapping(bool stopping)
     {
         var flaps = new FlapScores(new PlacementSettings(), _clock);
         var plan = PlacementPlanner.Make(PlannerInputs.Of(3, 3));

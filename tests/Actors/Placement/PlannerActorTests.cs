@@ -24,7 +24,7 @@ public sealed class PlannerActorTests : VirtualTimeTest
     private static TimeSpan HoldDown => Settings.Placement.HoldDown;
 
     [Fact]
-    public void Change_of_the_intent_is_planned_without_the_hold_down()
+    public void Drain_command_triggers_a_plan_without_waiting_for_the_hold_down()
     {
         var planner = Start(PlannerActor.Props(Settings with { Seeds = [] }, Timings, Clock, Services.Outside));
         var snapshot = Snapshots.Of(2, PlacementPlanner.Make(PlannerInputs.Of(2, 2)));
@@ -70,7 +70,7 @@ public sealed class PlannerActorTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Move_deferred_for_an_unreachable_owner_happens_when_it_returns()
+    public void Vip_move_is_deferred_until_its_unreachable_owner_returns()
     {
         var planner = Start(PlannerActor.Props(WithThirdSeed, Timings, Clock, Services.Outside));
         var before = PlacementPlanner.Make(PlannerInputs.Of(3, 2));

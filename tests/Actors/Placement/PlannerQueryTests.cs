@@ -24,7 +24,7 @@ public sealed class PlannerQueryTests
     private string Owner => _world.Owners["v1"];
 
     [Fact]
-    public void Explanation_names_the_plan_its_reason_and_every_node_by_rank()
+    public void Vip_explain_shows_the_plan_the_placement_reason_and_the_nodes_by_rank()
     {
         var rows = Explain(_world);
 
@@ -77,7 +77,7 @@ public sealed class PlannerQueryTests
         Assert.Equal("there is no VIP v9", PlacementExplanation.Of("v9", _world).Failure);
 
     [Fact]
-    public void What_if_loss_lists_only_failovers_to_runners_up()
+    public void Simulated_node_loss_lists_only_failovers_to_the_second_ranked_nodes()
     {
         var rows = Simulate("lose", Owner);
 
@@ -86,7 +86,7 @@ public sealed class PlannerQueryTests
     }
 
     [Fact]
-    public void What_if_drain_lists_planned_moves()
+    public void Simulated_drain_lists_the_planned_moves()
     {
         var rows = Simulate("drain", Owner);
 
@@ -95,17 +95,17 @@ public sealed class PlannerQueryTests
     }
 
     [Fact]
-    public void What_if_join_lists_the_vips_of_the_new_node() =>
+    public void Simulated_join_lists_the_vips_that_the_new_node_would_get() =>
         Assert.All(Simulate("join", "h4"), row => Assert.Equal(("h4", "plan"), (row.To, row.How)));
 
     [Fact]
-    public void What_if_without_a_change_lists_no_moves() => Assert.Empty(Simulate("", ""));
+    public void Simulation_without_a_change_lists_no_moves() => Assert.Empty(Simulate("", ""));
 
     [Theory]
     [InlineData("lose", "h9", "h9 is not currently a cluster member")]
     [InlineData("drain", "h9", "h9 is not currently a cluster member")]
     [InlineData("join", "h1", "h1 is in the cluster already")]
-    public void Impossible_what_if_is_rejected(string change, string node, string rule) =>
+    public void Simulation_of_an_impossible_change_is_rejected(string change, string node, string rule) =>
         Assert.Equal(rule, WhatIf.Simulate(change, node, _world).Failure);
 
     private static ImmutableArray<AdminMessages.ExplainRow> Explain(PlannerInput world) => PlacementExplanation.Of("v1", world).Rows;

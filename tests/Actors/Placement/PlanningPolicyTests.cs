@@ -19,7 +19,7 @@ public sealed class PlanningPolicyTests
     });
 
     [Fact]
-    public void Claim_of_a_stopping_node_loses_to_any_other_claim()
+    public void Stopping_node_does_not_count_as_owner_of_a_vip_that_another_node_also_reports()
     {
         var snapshot = Snapshots.Of(3, Plan).Owning("h1", "v1", "v2");
         Assert.Equal("h2", snapshot.Owners()["v2"]);
@@ -28,7 +28,7 @@ public sealed class PlanningPolicyTests
     }
 
     [Fact]
-    public void Cluster_is_complete_when_every_seed_and_every_former_member_is_there()
+    public void Cluster_is_complete_when_all_seeds_and_former_members_have_joined()
     {
         var settings = Samples.Settings("h1", Samples.Vips(2)) with { Seeds = ["127.77.0.11:1", "127.77.0.12:1"] };
         var absent = AbsenceTable.Empty.WithLocalEntry("h3", "127.77.0.13:1", true, DateTimeOffset.UnixEpoch);
@@ -61,7 +61,7 @@ public sealed class PlanningPolicyTests
     [Theory]
     [InlineData(false, "h2")]
     [InlineData(true, "h1")]
-    public void Recent_move_counts_as_done_unless_the_target_is_stopping(bool stopping, string owner)
+    public void Target_of_a_move_in_progress_counts_as_the_vip_owner_unless_it_is_stopping(bool stopping, string owner)
     {
         var snapshot =
             Snapshots.Of(3, Plan).Owning("h1", "v1", "v2").Owning("h2").Reporting("h2", report => report with { Drained = stopping });
@@ -93,7 +93,7 @@ public sealed class PlanningPolicyTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void New_owner_triggers_a_plan_only_without_preemption(bool preempt)
+    public void Owner_change_triggers_replanning_only_if_preempt_is_off(bool preempt)
     {
         var before = InputFrom(Snapshots.Of(3, Plan)) with { Vips = [.. Settings.Vips.Select(vip => vip with { Preempt = preempt })] };
         var after = before with { Owners = before.Owners.SetItem("v1", "h2") };

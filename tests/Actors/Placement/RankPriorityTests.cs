@@ -13,18 +13,18 @@ public sealed class RankPriorityTests
     [InlineData(4, 5, 102)]
     [InlineData(63, 64, 128)]
     [InlineData(255, 256, 101)]
-    public void Planned_rank_has_its_priority(int rank, int nodes, byte priority) =>
+    public void Rank_in_a_plan_maps_to_the_expected_vrrp_priority(int rank, int nodes, byte priority) =>
         Assert.Equal(priority, RankPriority.Planned(rank, nodes));
 
     [Theory]
     [InlineData(0, 3, 100)]
     [InlineData(1, 3, 60)]
     [InlineData(63, 64, 37)]
-    public void Fallback_rank_has_its_priority(int rank, int nodes, byte priority) =>
+    public void Rank_without_a_plan_maps_to_the_expected_vrrp_priority(int rank, int nodes, byte priority) =>
         Assert.Equal(priority, RankPriority.Fallback(rank, nodes));
 
     [Fact]
-    public void Every_planned_priority_beats_every_fallback_one()
+    public void Every_priority_from_a_plan_is_higher_than_every_fallback_priority()
     {
         for (var nodes = 1; nodes <= 256; nodes++)
         {
@@ -33,18 +33,18 @@ public sealed class RankPriorityTests
     }
 
     [Fact]
-    public void No_successor_reaches_the_priorities_of_owners() => Assert.All(
+    public void Backup_priority_stays_below_the_range_reserved_for_masters() => Assert.All(
         Enumerable.Range(2, 255),
         nodes => Assert.InRange(RankPriority.Planned(1, nodes), RankPriority.LowestPlanned, OwnerPriority.MaxBackup));
 
     [Theory]
     [InlineData(4)]
     [InlineData(256)]
-    public void Last_of_a_fallback_ranking_does_not_look_like_a_master_that_leaves(int nodes) =>
+    public void Lowest_fallback_priority_is_greater_than_1(int nodes) =>
         Assert.True(RankPriority.Fallback(nodes - 1, nodes) > 1);
 
     [Fact]
-    public void Successors_differ_up_to_as_many_nodes_as_there_are_priorities()
+    public void Planned_priorities_are_distinct_and_descending_for_up_to_149_nodes()
     {
         for (var nodes = 2; nodes <= 149; nodes++)
         {

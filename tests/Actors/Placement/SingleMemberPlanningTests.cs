@@ -52,7 +52,7 @@ public sealed class SingleMemberPlanningTests
         Assert.NotEqual(PlanningPolicy.Trigger(Input(Alone(Plan, First)), 1, []), PlanningPolicy.Trigger(Input(Alone(Plan, All)), 1, []));
 
     [Fact]
-    public void What_if_accepts_join_and_rejects_lose_for_a_lost_node()
+    public void Lost_node_can_be_simulated_as_joining_but_not_as_failing()
     {
         Assert.Equal("h2", Assert.Single(WhatIf.Simulate("join", "h2", Input(Alone(Plan, All))).Rows).To);
         Assert.Equal("h2 is not currently a cluster member", WhatIf.Simulate("lose", "h2", Input(Alone(Plan, All))).Failure);

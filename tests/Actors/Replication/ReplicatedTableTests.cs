@@ -102,7 +102,7 @@ public sealed class ReplicatedTableTests : ActorTest
     }
 
     [Fact]
-    public void Full_limit_is_reported()
+    public void Full_rate_limit_table_is_reported()
     {
         var limit = new LimitSettings(
             "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());

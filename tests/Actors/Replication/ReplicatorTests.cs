@@ -133,7 +133,7 @@ public sealed class ReplicatorTests
     }
 
     [Fact]
-    public void Change_overtakes_a_long_copy()
+    public void New_entry_is_replicated_before_a_running_full_sync_finishes()
     {
         var cluster = Settled(2, Entries(9000));
         cluster.RestartProcess("h2");
@@ -147,7 +147,7 @@ public sealed class ReplicatorTests
     }
 
     [Fact]
-    public void Copy_finishes_although_the_backlog_keeps_overflowing()
+    public void Full_sync_finishes_although_the_backlog_keeps_overflowing()
     {
         var cluster = new SimulatedCluster(2, maxBacklogBytes: 1);
         cluster.Add("h1", Entries(9000));

@@ -46,7 +46,7 @@ public sealed class TicketKeyTableTests
     }
 
     [Fact]
-    public void Repeated_copy_does_not_extend_the_life_of_a_key()
+    public void Receiving_a_key_again_does_not_extend_its_lifetime()
     {
         var (key, copy) = (_ring.Current, _table.Export());
         Pass(2 * Period);
@@ -56,7 +56,7 @@ public sealed class TicketKeyTableTests
     }
 
     [Fact]
-    public void Longer_period_keeps_old_tickets_and_uses_a_key_that_lasts()
+    public void Increasing_the_rotation_period_keeps_old_keys_and_the_current_key_lasts_the_new_period()
     {
         var old = _ring.Current;
         _peer.Merge(_table.Advance(10 * Period));
@@ -67,7 +67,7 @@ public sealed class TicketKeyTableTests
     }
 
     [Fact]
-    public void Number_of_keys_is_bounded_and_own_keys_stay()
+    public void Key_count_is_bounded_and_locally_generated_keys_are_not_evicted()
     {
         var own = _table.Export();
         _table.Merge(

@@ -17,7 +17,7 @@ public sealed class BanActorTests : ActorTest
     [InlineData(false, null)]
     [InlineData(true, null)]
     [InlineData(false, "disk full")]
-    public void Command_is_acknowledged_only_after_the_save(bool lifts, string? failure)
+    public void Ban_command_is_acknowledged_only_after_the_save_has_finished(bool lifts, string? failure)
     {
         var actor = StartActor();
         actor.Tell(new TrafficMessages.BanClient(Client, Hour, "limit"));

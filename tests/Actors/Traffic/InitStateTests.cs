@@ -19,7 +19,8 @@ public sealed class InitStateTests : ActorTest
     [InlineData(InitState.FullyDown, false, "", "s2")]
     [InlineData(InitState.Up, true, "s1 s2", "s1 s2")]
     [InlineData(InitState.FullyUp, false, "s1 s2", "s1 s2")]
-    public void Unchecked_server_gets_sessions_as_configured(InitState state, bool endsSessions, string atStart, string whenOtherIsUp)
+    public void Init_state_determines_whether_a_server_gets_traffic_before_its_first_check(
+        InitState state, bool endsSessions, string atStart, string whenOtherIsUp)
     {
         var health = ServerHealthSettings.None with { InitState = state, ShutdownSessions = endsSessions };
         var backend = StartBackend(server => server with { Health = health });
@@ -33,7 +34,7 @@ public sealed class InitStateTests : ActorTest
     [Theory]
     [InlineData(InitState.Auto, "s1")]
     [InlineData(InitState.Down, "")]
-    public void Backup_that_is_checked_first_waits_for_the_check_of_the_active_server(InitState state, string meanwhile)
+    public void Healthy_backup_server_gets_no_traffic_until_the_active_server_has_been_checked(InitState state, string meanwhile)
     {
         var health = ServerHealthSettings.None with { InitState = state };
         var backend = StartBackend(server => server with { Health = health, Backup = server.Name == "s2" });
@@ -51,7 +52,8 @@ public sealed class InitStateTests : ActorTest
     [InlineData(InitState.FullyDown, ProbeCode.L7OK, HealthState.GoingUp)]
     [InlineData(InitState.Up, ProbeCode.L4CON, HealthState.Down)]
     [InlineData(InitState.FullyUp, ProbeCode.L4CON, HealthState.GoingDown)]
-    public void First_check_decides_unless_the_initial_state_is_full(InitState state, ProbeCode result, HealthState expected)
+    public void First_check_sets_the_state_unless_init_state_is_fully_up_or_fully_down(
+        InitState state, ProbeCode result, HealthState expected)
     {
         var server = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { InitState = state } };
         var backend = Samples.Backend with { Servers = [server], Check = Samples.Check with { Rise = 2, Fall = 2 } };

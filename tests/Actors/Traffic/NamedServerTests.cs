@@ -43,7 +43,7 @@ public sealed class NamedServerTests : ActorTest
     }
 
     [Fact]
-    public void Reload_uses_the_known_address_from_its_first_pool_on()
+    public void Server_keeps_its_resolved_address_across_a_reload()
     {
         DataPlane.Pools["app"] = Former;
         Names.Set("web.example", "10.77.0.12", "no name server");
@@ -56,7 +56,7 @@ public sealed class NamedServerTests : ActorTest
     }
 
     [Fact]
-    public void Former_pool_stays_until_the_name_has_been_looked_up()
+    public void Previous_pool_stays_active_until_the_server_name_has_been_looked_up()
     {
         DataPlane.Pools["app"] = Former;
         Services.HealthStates.Set(Web, CheckResult(HealthState.Up));

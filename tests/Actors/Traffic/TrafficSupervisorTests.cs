@@ -16,7 +16,7 @@ namespace HaActors.Actors.Tests.Traffic;
 public sealed class TrafficSupervisorTests : ActorTest
 {
     [Fact]
-    public void Listeners_open_their_frontends()
+    public void Configured_frontend_is_opened_at_startup()
     {
         Start(Traffic());
 
@@ -63,7 +63,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Pool_follows_the_checks()
+    public async Task Pool_is_updated_when_health_check_results_change()
     {
         var traffic = Start(Traffic());
         traffic.Tell(Checked("s1", HealthState.Up));
@@ -77,7 +77,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Pool_of_a_previous_actor_system_stays_active_until_checks_decide()
+    public void Previous_pool_stays_active_after_an_actor_system_restart_until_its_servers_are_checked()
     {
         var former =
             new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", new IPEndPoint(IPAddress.Loopback, 80), 100)]);
@@ -149,7 +149,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Sessions_are_reported_as_they_change()
+    public void Session_counters_are_reported_when_they_change()
     {
         DataPlane.Servers = [Counters("s1", sessions: 3, total: 10)];
         Start(Traffic());

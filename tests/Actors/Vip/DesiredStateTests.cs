@@ -24,7 +24,7 @@ public sealed class DesiredStateTests
             .OnStateEntered(VipState.Master, false);
 
     [Fact]
-    public void First_of_the_ranking_prepares_the_move_before_it_goes_above_the_owner()
+    public void Top_ranked_backup_raises_its_priority_only_after_the_owner_agrees_to_the_handover()
     {
         var desired = DesiredState.Initial.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, false);
         Assert.Equal((Second, Preparation.Requested), Of(desired));
@@ -32,7 +32,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void First_of_the_ranking_that_serves_worse_than_the_owner_stays_below_it()
+    public void Top_ranked_backup_that_is_not_ready_keeps_a_lower_priority_and_requests_no_handover()
     {
         var waiting = DesiredState.Initial.WithPreference(FirstOfThree)
             .OnStateEntered(VipState.Backup, false)
@@ -44,7 +44,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Node_that_cannot_take_part_yet_prepares_nothing()
+    public void Node_requests_no_handover_before_it_enters_the_backup_state()
     {
         var desired = DesiredState.Initial.WithPreference(FirstOfThree);
         Assert.Equal((Second, Preparation.NotRequested), Of(desired));
@@ -52,7 +52,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Node_that_comes_back_prepares_after_the_preempt_delay()
+    public void Returning_node_requests_the_handover_after_the_preempt_delay()
     {
         var desired = DesiredState.Initial.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, isDelayed: true);
         Assert.Equal((Second, Preparation.NotRequested), Of(desired));
@@ -60,7 +60,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Node_that_was_cut_off_prepares_again_and_waits_to_learn_the_owner()
+    public void Former_master_that_returns_as_backup_is_marked_as_cut_off_and_requests_a_handover()
     {
         var desired = Owner.OnStateEntered(VipState.Initialize, false);
         Assert.Equal((Second, Preparation.NotRequested), Of(desired));
@@ -72,7 +72,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Preempted_node_does_not_wait_to_learn_the_owner()
+    public void Preempted_master_is_not_marked_as_cut_off_when_it_requests_the_vip_again()
     {
         var relieved = Owner.WithPreference(NotRanked).OnStateEntered(VipState.Backup, false).OnStateEntered(VipState.Initialize, false);
         var desired = relieved.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, false);
@@ -81,7 +81,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Master_that_is_no_longer_first_stays_above_all_others_until_it_is_relieved()
+    public void Demoted_master_keeps_a_high_priority_until_it_becomes_backup()
     {
         var desired = Owner.WithPreference(ThirdOfThree);
         Assert.Equal((Holding, Preparation.NotRequested), Of(desired));
@@ -90,7 +90,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Owner_that_has_to_yield_falls_back_to_its_rank_after_the_timeout()
+    public void Master_that_must_yield_lowers_its_priority_after_the_handover_timeout()
     {
         var desired = Owner.WithPreference(ThirdOfThree with { YieldsOnTimeout = true });
 
@@ -102,7 +102,7 @@ public sealed class DesiredStateTests
     [Theory]
     [InlineData("h2", false)]
     [InlineData(null, true)]
-    public void First_node_stays_below_every_owner_without_the_agreement_of_a_known_one(string? owner, bool isAgreed)
+    public void Top_ranked_backup_stays_below_master_priority_unless_a_known_owner_agrees_to_the_handover(string? owner, bool isAgreed)
     {
         var desired = DesiredState.Initial.WithPreference(FirstOfThree with { Owner = owner })
             .OnStateEntered(VipState.Backup, false)
@@ -113,7 +113,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Agreement_expires_and_is_requested_again()
+    public void Handover_agreement_expires_and_is_requested_again()
     {
         var expired = DesiredState.Initial.WithPreference(FirstOfThree)
             .OnStateEntered(VipState.Backup, false)
@@ -125,7 +125,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Agreement_does_not_carry_over_to_another_owner()
+    public void Handover_is_requested_again_when_the_vip_owner_changes()
     {
         var agreed = DesiredState.Initial.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, false).OnPrepared(isAgreed: true);
 
@@ -133,7 +133,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Successor_of_a_dead_owner_is_protected_like_any_owner() => Assert.Equal(
+    public void Backup_that_becomes_master_raises_its_priority_to_hold_the_vip() => Assert.Equal(
         (Holding, Preparation.NotRequested),
         Of(
             DesiredState.Initial.WithPreference(ThirdOfThree)
@@ -141,7 +141,7 @@ public sealed class DesiredStateTests
                 .OnStateEntered(VipState.Master, false)));
 
     [Fact]
-    public void Successor_keeps_its_rank_until_a_better_one_has_had_time_to_take_over()
+    public void New_master_raises_its_priority_only_after_the_failover_election_has_ended()
     {
         var successor = DesiredState.Initial.WithPreference(ThirdOfThree).OnStateEntered(VipState.Backup, false)
             .OnStateEntered(VipState.Master, false, isFailover: true);
@@ -151,7 +151,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void First_node_that_loses_contact_briefly_does_not_outrank_the_owner()
+    public void Top_ranked_node_that_takes_over_by_failover_gets_full_priority_only_after_the_election()
     {
         var waiting = DesiredState.Initial.WithPreference(FirstOfThree with { MustWait = true }).OnStateEntered(VipState.Backup, false);
 
@@ -175,7 +175,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Same_rank_in_a_new_plan_changes_nothing() =>
+    public void New_plan_with_the_same_rank_issues_no_new_command() =>
         Assert.Equal("plan", Owner.WithPreference(FirstOfThree with { Cause = "plan 2" }).Command?.Cause);
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class PreferenceSelectorTests
     private readonly RetainedClusterState _memory = new();
 
     [Fact]
-    public void Owner_outside_the_cluster_stays_above_the_node_that_the_majority_ranks_first()
+    public void Master_outside_the_cluster_uses_the_isolated_priority_and_does_not_yield_on_timeout()
     {
         var outside = Selector(seeds: 3, ClusterSnapshot.Empty(Snapshots.Of(1).View.Self)).Select(Vip, isMaster: true, followsPlan: false);
 
@@ -26,7 +26,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Fact]
-    public void Unhealthy_owner_without_a_plan_steps_back()
+    public void Unhealthy_master_without_a_plan_drops_to_the_minimum_priority()
     {
         var snapshot = Snapshots.Of(1).Reporting("h1", report => report with { FailedBackends = ["app"] });
 
@@ -59,7 +59,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Fact]
-    public void Owner_that_returns_keeps_its_address_under_a_plan_that_was_made_without_it()
+    public void Returning_master_does_not_yield_its_vip_to_a_plan_made_in_its_absence()
     {
         var preference = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h3"))).Select(Vip, isMaster: true, followsPlan: true);
 
@@ -69,7 +69,7 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData("h2", false)]
     [InlineData("h3", true)]
-    public void First_node_waits_for_a_plan_that_includes_the_owner(string owner, bool mustWait)
+    public void Top_ranked_node_waits_while_the_current_owner_is_missing_from_the_plan(string owner, bool mustWait)
     {
         var snapshot = Snapshots.Of(3, PlanFor("h1", "h2")).Owning("h1").Owning(owner, "v1");
 
@@ -79,7 +79,7 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData(PeerPhase.Alive, OwnerPriority.Isolated)]
     [InlineData(PeerPhase.Dead, RankPriority.Spared)]
-    public void Drained_lone_owner_steps_back_only_if_no_other_node_is_alive(PeerPhase peer, byte priority)
+    public void Drained_sole_member_drops_to_the_minimum_priority_only_if_no_other_node_is_alive(PeerPhase peer, byte priority)
     {
         var plan = PlanFor("h1");
         var selector = Selector(
@@ -100,7 +100,7 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Idle_last_node_yields_to_a_restarted_node_only_if_that_has_clients(bool hasSeenBothLeave)
+    public void Restarted_node_outranks_the_idle_last_cluster_member_only_if_it_has_clients(bool hasSeenBothLeave)
     {
         var alone = Snapshots.Of(1, PlanFor("h1"));
         var restarted = Selector(seeds: 3, alone, new RetainedClusterState());
@@ -118,7 +118,7 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData(0, OwnerPriority.Provisional)]
     [InlineData(2, OwnerPriority.Isolated)]
-    public void Reload_neither_forgets_nor_invents_clients(int idleReadings, int priority)
+    public void Priority_based_on_client_activity_is_unchanged_by_a_reload(int idleReadings, int priority)
     {
         var alone = Snapshots.Of(1, PlanFor("h1"));
         var before = Selector(seeds: 3, alone);
@@ -134,7 +134,7 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData(false, OwnerPriority.Provisional)]
     [InlineData(true, RankPriority.Spared)]
-    public void Drained_lone_owner_protects_its_clients_from_a_peer_that_may_be_partitioned(bool hasPeerLeft, int priority)
+    public void Drained_master_with_clients_keeps_a_high_priority_unless_its_peer_left_gracefully(bool hasPeerLeft, int priority)
     {
         var plan = PlanFor("h1");
         plan = plan with { Rankings = plan.Rankings.SetItem("v1", plan.Rankings["v1"] with { IsSpared = true }) };
@@ -147,7 +147,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Fact]
-    public void Cut_off_owner_with_clients_ranks_between_an_idle_one_and_a_successor()
+    public void Partitioned_master_with_clients_outranks_an_idle_master_but_not_its_replacement()
     {
         var selector = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h1")));
         _memory.IsCutOff = true;

@@ -17,7 +17,7 @@ public sealed class RankPreferenceTests
     }
 
     [Fact]
-    public void Owner_that_is_not_first_is_above_all_but_the_first_until_it_is_relieved()
+    public void Demoted_master_has_a_priority_between_the_first_and_second_ranked_nodes()
     {
         var owner = RankPreference.Planned(Plan.None, Ranking, "h3");
 

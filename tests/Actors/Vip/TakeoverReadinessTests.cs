@@ -18,15 +18,17 @@ public sealed class TakeoverReadinessTests
     [InlineData("starting", "up", "app")]
     [InlineData("down", "going-down", null)]
     [InlineData("down", "down", null)]
-    public void Node_waits_while_only_the_owner_reaches_a_server(string here, string atOwner, string? missingBackend) =>
+    public void Takeover_waits_while_only_the_current_owner_has_a_healthy_backend_server(
+        string here, string atOwner, string? missingBackend) =>
         Assert.Equal(missingBackend, MissingBackendOf(SnapshotWith(here, atOwner)));
 
     [Fact]
-    public void Node_does_not_wait_for_an_owner_that_is_to_give_the_vip_up() =>
+    public void Takeover_does_not_wait_for_a_healthy_server_if_the_owner_is_drained() =>
         Assert.Null(MissingBackendOf(SnapshotWith("down", "up").Reporting("h2", report => report with { Drained = true })));
 
     [Fact]
-    public void Node_does_not_wait_for_a_vip_without_an_owner() => Assert.Null(MissingBackendOf(SnapshotWith("down", "up").Owning("h2")));
+    public void Takeover_does_not_wait_for_a_healthy_server_if_the_vip_has_no_owner() =>
+        Assert.Null(MissingBackendOf(SnapshotWith("down", "up").Owning("h2")));
 
     private static string? MissingBackendOf(ClusterSnapshot snapshot) =>
         TakeoverReadiness.FindUnreadyBackend(Vip, Samples.Settings("h1", [Vip]), snapshot);

@@ -24,7 +24,7 @@ public sealed class TrackActorTests : ActorTest
     }
 
     [Fact]
-    public void Only_changes_of_the_effect_are_events()
+    public void Event_is_logged_only_when_a_track_fails_or_recovers()
     {
         Assert.Null(ChangeEvents.Of(null, Pending));
         Assert.Null(ChangeEvents.Of(Pending, Good));

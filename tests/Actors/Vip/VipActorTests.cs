@@ -70,7 +70,7 @@ public sealed class VipActorTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Preempt_delay_begins_when_the_node_is_back()
+    public void Preempt_delay_starts_when_the_node_returns_to_the_backup_state()
     {
         var vip = StartVip(preemptDelay: Delay);
 

@@ -25,7 +25,7 @@ public sealed class VipStatesTests
     }
 
     [Fact]
-    public void Repeated_transition_is_not_a_change_but_is_stored_as_the_last()
+    public void Repeated_transition_reports_no_change_but_is_stored_as_the_latest_transition()
     {
         _states.Update(Stepped(VipState.Backup, 100));
         var again = Stepped(VipState.Backup, 100);

@@ -37,7 +37,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Theory]
     [InlineData("h1 h2 h3", OwnerPriority.Claiming)]
     [InlineData("h2 h3 h1", 174)]
-    public void Settled_member_follows_the_plan(string ranking, byte priority)
+    public void Cluster_member_derives_its_vip_priority_from_the_plan(string ranking, byte priority)
     {
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
@@ -67,7 +67,7 @@ public sealed class VipSupervisorTests : ActorTest
     [Theory]
     [InlineData("127.77.0.12", "v1 v2")]
     [InlineData("127.77.0.13", "v2")]
-    public async Task Lost_connection_raises_suspicion_only_if_the_host_has_one_node(string second, string suspected)
+    public async Task Lost_connection_marks_a_node_as_suspect_only_if_no_other_node_shares_its_host(string second, string suspected)
     {
         var vips = Samples.Vips(2);
         var plan = PlanFor("v1", "h2", "h1");
@@ -87,7 +87,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Node_without_a_server_waits_with_a_vip_that_its_owner_serves()
+    public async Task Node_does_not_preempt_a_vip_until_its_required_backend_has_a_healthy_server()
     {
         var (requiresBackend, other) = (Samples.Vip("v1") with { Requires = ["app"] }, Samples.Vip("v2", 2));
         var owner = Lan.Join("h2");
@@ -115,7 +115,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Vip_that_no_member_owns_is_left_to_outside_nodes_until_a_member_takes_it()
+    public async Task Node_does_not_preempt_a_vip_owned_by_a_node_outside_the_cluster()
     {
         Services.Outside.ArePresent = true;
         // h9 is in the middle of a move within its own cluster.
@@ -146,7 +146,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Unsettled_member_waits()
+    public void Node_waits_for_the_newer_plan_that_a_peer_reports_before_it_sets_a_priority()
     {
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
@@ -161,7 +161,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Sole_member_does_not_preempt_and_follows_the_plan_for_its_own_vips()
+    public async Task Sole_member_does_not_preempt_a_peer_and_uses_the_planned_priority_once_it_is_master()
     {
         var supervisor = Start(
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
@@ -178,7 +178,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Founder_that_others_are_about_to_join_waits_for_their_plan()
+    public void First_node_waits_for_a_shared_plan_if_other_nodes_are_about_to_join()
     {
         Services.Outside.AreJoining = true;
         var supervisor = Start(
@@ -204,7 +204,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Master_that_is_no_longer_first_waits_to_be_relieved_by_the_first()
+    public async Task Demoted_master_keeps_the_vip_until_the_top_ranked_node_takes_over()
     {
         var supervisor = Start(
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { HandoverTimeout = TestTimeout }));
@@ -238,7 +238,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Owner_that_stays_cut_off_from_most_machines_lets_its_successor_win()
+    public async Task Master_cut_off_from_the_majority_lowers_its_priority_until_its_peers_return()
     {
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { CutOffAfter = TimeSpan.FromMilliseconds(20) }));
@@ -258,7 +258,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Release_closes_every_vip_and_a_later_plan_reopens_none()
+    public void Released_vips_are_not_reactivated_by_a_later_plan()
     {
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(3)), Services.Vips, Timings));
         ExpectOwnerOf(3);
@@ -297,7 +297,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Stopping_the_actors_leaves_the_vips_open()
+    public async Task Vips_stay_active_when_the_actor_system_stops()
     {
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
         ExpectOwnerOf(2);

@@ -16,7 +16,7 @@ public sealed class AcmeStorageTests : AcmeTest
     [InlineData("\"format\": 1", "\"format\": 2")]
     [InlineData("BEGIN CERTIFICATE", "BEGIN")]
     [InlineData("{", "[")]
-    public async Task Unusable_state_file_is_reported_and_kept_private(string original, string damaged)
+    public async Task Unreadable_state_file_is_reported_and_set_aside_with_owner_only_permissions(string original, string damaged)
     {
         await RenewAsync();
         File.WriteAllText(StateFile, File.ReadAllText(StateFile).Replace(original, damaged));
@@ -28,7 +28,7 @@ public sealed class AcmeStorageTests : AcmeTest
     }
 
     [Fact]
-    public async Task Failure_is_a_problem_until_a_certificate_is_issued()
+    public async Task Failed_validation_is_reported_as_a_problem_until_a_certificate_is_issued()
     {
         Ca.FailsValidation = true;
         await RenewAsync();
@@ -48,7 +48,7 @@ public sealed class AcmeStorageTests : AcmeTest
     [Theory]
     [InlineData("www.test, new.test", true)]
     [InlineData("unrelated.test", false)]
-    public async Task Previous_certificate_serves_after_a_change_of_names_if_it_has_one_of_them(string names, bool serves)
+    public async Task Previous_certificate_is_still_served_after_a_domain_change_if_it_covers_one_of_the_domains(string names, bool serves)
     {
         await RenewAsync();
         Install();
@@ -56,7 +56,7 @@ public sealed class AcmeStorageTests : AcmeTest
     }
 
     [Fact]
-    public async Task Node_without_a_majority_is_ready_for_challenges_that_it_cannot_learn_of()
+    public async Task Challenge_handling_stays_enabled_on_a_node_without_a_majority()
     {
         await RenewAsync();
         Node.Table.Peers = AcmePeers.None;

@@ -7,7 +7,7 @@ namespace HaActors.Host.Tests.Acme;
 public sealed class RenewerTests : AcmeTest
 {
     [Fact]
-    public async Task Certificate_is_renewed_at_two_thirds_with_a_new_key_and_the_same_account()
+    public async Task Certificate_is_renewed_after_two_thirds_of_its_lifetime_with_a_new_key_and_the_same_account()
     {
         await RenewAsync();
         var first = Issued!;
@@ -23,7 +23,7 @@ public sealed class RenewerTests : AcmeTest
     [Theory]
     [InlineData(10, 10)]
     [InlineData(85, 60)]
-    public async Task Suggested_window_advances_the_renewal_but_never_delays_it(int windowDay, int renewalDay)
+    public async Task Renewal_window_suggested_by_the_ca_can_advance_the_renewal_but_not_delay_it(int windowDay, int renewalDay)
     {
         Ca.Window = (Clock.GetUtcNow().AddDays(windowDay), Clock.GetUtcNow().AddDays(windowDay + 1));
         await RenewAsync();
@@ -36,7 +36,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Window_in_the_past_causes_no_loop_and_a_refused_replacement_is_ordered_as_new()
+    public async Task Past_renewal_window_causes_only_one_new_order_even_if_the_ca_reports_already_replaced()
     {
         Ca.Window = (Clock.GetUtcNow().AddDays(-2), Clock.GetUtcNow().AddDays(-1));
         Ca.Intercept = (_, payload) => payload?["replaces"] is null ? null : FakeCa.Error(409, "alreadyReplaced");
@@ -62,7 +62,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Failed_validations_alternate_the_challenge_and_stay_within_five_an_hour_across_restarts()
+    public async Task Failed_validation_is_retried_with_alternating_challenge_types_at_most_five_times_an_hour()
     {
         Ca.FailsValidation = true;
         for (var i = 0; i < 120; i++)
@@ -98,7 +98,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task New_node_waits_for_the_table_of_its_peer_instead_of_ordering()
+    public async Task New_node_gets_the_certificate_from_its_peer_instead_of_ordering_another()
     {
         await RenewAsync();
         var peer = Node.Table;
@@ -129,7 +129,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Node_that_loses_a_simultaneous_start_does_not_contact_the_ca()
+    public async Task Node_does_not_contact_the_ca_if_a_peer_wins_the_race_to_order()
     {
         SetPeer(Node.Table.Digest);
         var pass = RenewAsync();
@@ -141,7 +141,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Failure_under_a_clock_that_was_a_year_ahead_does_not_postpone_the_renewal()
+    public async Task Failure_recorded_while_the_clock_was_a_year_ahead_does_not_postpone_the_renewal()
     {
         await RenewAsync();
         var first = Issued;
@@ -154,7 +154,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Minority_orders_only_after_its_delay()
+    public async Task Node_in_a_minority_partition_orders_a_certificate_only_after_a_delay()
     {
         Node.Table.Peers = new AcmePeers([], FromMinutes(5), Clock.GetTimestamp());
         await RenewAsync(FromMinutes(4));
@@ -167,7 +167,8 @@ public sealed class RenewerTests : AcmeTest
     [Theory]
     [InlineData(503, "serverInternal", 1, 1)]
     [InlineData(400, "accountDoesNotExist", 2, 2)]
-    public async Task Next_attempt_repeats_only_what_an_error_has_invalidated(int status, string type, int orders, int registrations)
+    public async Task Retry_reuses_the_account_and_the_order_unless_the_error_invalidated_them(
+        int status, string type, int orders, int registrations)
     {
         Ca.Intercept = (path, _) => path == "/finalize" ? FakeCa.Error(status, type) : null;
         await RenewAsync();

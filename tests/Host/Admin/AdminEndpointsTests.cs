@@ -27,7 +27,7 @@ public sealed class AdminEndpointsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Request_that_moves_the_web_server_gets_its_response()
+    public async Task Reload_request_that_changes_the_http_port_still_gets_its_response()
     {
         var port = TestPorts.Next();
         _node.WriteConfig($"ha.admin.http.bind = \"127.0.0.1:{port}\"");
@@ -40,7 +40,7 @@ public sealed class AdminEndpointsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Command_that_moves_the_pbm_listeners_gets_its_response()
+    public async Task Reload_command_that_changes_the_pbm_port_and_socket_still_gets_its_response()
     {
         var (port, file) = (TestPorts.Next(), $"{_node.PbmSocket}2");
         _node.WriteConfig($"ha.admin.pbm {{ port = {port}, socket = \"{file}\" }}");

@@ -35,7 +35,7 @@ public sealed class CertificateWatcherTests : IDisposable
     [InlineData("certificates = \"LIVE/b.test/\"", "b.test")]
     [InlineData("certificates = \"LIVE/b.test/fullchain.pem\"", "b.test")]
     [InlineData("certificates = \"LIVE/../1.chain\", key = \"LIVE/../1.private\"", "a.test")]
-    public void Chain_and_key_are_found(string keys, string names) =>
+    public void Certificate_chain_and_key_are_found_from_a_folder_or_file_path(string keys, string names) =>
         Assert.Equal(names, string.Join(' ', TlsCertificate.FilesOf(Read(keys).Settings!.Services).SelectMany(each => each.Names)));
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class CertificateWatcherTests : IDisposable
         Assert.Equal("ha.frontends.www.tls.key", Assert.Single(Read("certificates = \"LIVE\", key = \"LIVE/../1.private\"").Errors).Path);
 
     [Fact]
-    public void Replaced_links_are_followed_also_after_a_reload_that_keeps_the_frontend()
+    public void Renewed_certificate_behind_a_symlink_is_picked_up_even_after_a_reload()
     {
         var opened = Read().Settings!.Services;
         Poll(opened);
@@ -88,7 +88,7 @@ public sealed class CertificateWatcherTests : IDisposable
     }
 
     [Fact]
-    public void Renewal_is_a_change_for_a_reload_but_no_difference_between_nodes()
+    public void Renewed_certificate_counts_as_a_reload_change_but_not_as_a_mismatch_between_nodes()
     {
         var before = Read();
         Renew("b.test");

@@ -88,7 +88,7 @@ public sealed class ConfigLoaderTests : IDisposable
     }
 
     [Fact]
-    public void Endless_file_is_an_error()
+    public void Endless_file_is_rejected_by_the_size_limit()
     {
         Assert.Contains("longer than", Assert.Single(TestConfig.File("/dev/zero").Errors).Rule);
     }
@@ -172,6 +172,6 @@ public sealed class ConfigLoaderTests : IDisposable
     [InlineData("/", "/etc/haactors/node.conf")]
     [InlineData("/etc/haactors", "node.conf")]
     [InlineData("/root", "/etc/haactors/node.conf")]
-    public void Path_is_shortened_except_in_the_root_directory(string workingDirectory, string shown) =>
+    public void Displayed_path_is_relative_to_the_working_directory_unless_that_is_the_root(string workingDirectory, string shown) =>
         Assert.Equal(shown, ConfigLoader.DisplayPath("/etc/haactors/node.conf", workingDirectory));
 }

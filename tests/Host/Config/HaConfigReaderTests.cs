@@ -11,7 +11,7 @@ namespace HaActors.Host.Tests.Config;
 public sealed class HaConfigReaderTests
 {
     [Fact]
-    public void Design_example_is_read_completely()
+    public void Full_example_configuration_is_parsed_into_the_expected_settings()
     {
         var settings = TestConfig.ReadValid("""
             ha {
@@ -57,7 +57,7 @@ public sealed class HaConfigReaderTests
     }
 
     [Fact]
-    public void Akka_block_is_kept()
+    public void Akka_block_is_passed_through_to_the_settings()
     {
         Assert.Contains("\"loglevel\" = \"DEBUG\"", TestConfig.ReadValid(TestConfig.Node + "akka { loglevel = DEBUG }").Akka);
     }

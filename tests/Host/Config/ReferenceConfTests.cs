@@ -21,7 +21,7 @@ public sealed partial class ReferenceConfTests
     }
 
     [Fact]
-    public void Every_key_that_is_read_has_a_default_or_is_explained()
+    public void Every_supported_key_has_a_default_or_a_comment_in_reference_conf()
     {
         var known = Leaves(ReferenceConf.Tree).Concat(Blocks(ReferenceConf.Tree)).Select(LastKey)
             .Concat(Explained().Matches(ReferenceConf.Text).Select(m => m.Groups[1].Value))
@@ -39,7 +39,7 @@ public sealed partial class ReferenceConfTests
     }
 
     [Fact]
-    public void Empty_configuration_lacks_only_the_required_key()
+    public void Empty_configuration_reports_only_the_missing_node_interface()
     {
         Assert.Equal("ha.node.interface", TestConfig.ReadSingleError("").Path);
     }

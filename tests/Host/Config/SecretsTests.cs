@@ -94,12 +94,12 @@ public sealed class SecretsTests
     [InlineData("rules[0]", "set-header X-Forwarded-Proto https if a", null)]
     [InlineData("rules[0]", "replace-path /api/(.*) /x", null)]
     [InlineData("response-rules[0]", "set-header X-Served-By blue", null)]
-    public void Rule_shows_everything_but_possible_credentials(string key, string line, string? shown) =>
+    public void Possible_credentials_are_redacted_from_rules_and_acls(string key, string line, string? shown) =>
         Assert.Equal(shown ?? line, Secrets.Redact($"ha.frontends.www.{key}", line));
 
     [Theory]
     [InlineData("set-header X-Environment production", false)]
     [InlineData("set-header X-Shared-Key hunter2", true)]
-    public void Only_a_known_secret_counts_for_the_warning_about_readable_files(string line, bool isSecret) =>
+    public void Only_known_secret_headers_count_as_secrets_for_the_file_permission_warning(string line, bool isSecret) =>
         Assert.Equal(isSecret, line != Secrets.Redact("ha.frontends.www.rules[0]", line, onlyKnownSecrets: true));
 }

@@ -39,7 +39,7 @@ public sealed class SharedConfigTests
     }
 
     [Fact]
-    public void Secret_contributes_only_16_bits() =>
+    public void Digest_of_a_secret_is_limited_to_16_bits() =>
         Assert.InRange(Of(Site).Keys.Single(key => key.Path == "ha.vips.web.password").Digest, 0, ushort.MaxValue);
 
     [Theory]

@@ -38,7 +38,8 @@ public sealed class BuiltInDifferenceTests
     [InlineData("become dashes", "server b.c 10.0.10.5:80", "server b_c 10.0.10.5:80")]
     [InlineData("not negotiated", "backend b\nserver b 10.0.10.5:80 ssl alpn h2,http/1.1", "backend b\nserver b 10.0.10.5:80 ssl alpn h2")]
     [InlineData("all status pages", "listen b\nmode http\nbind *:81\nstats uri /lb", "")]
-    public void Haproxy_difference_is_reported_once_if_it_applies(string text, string affected, string unaffected)
+    public void Behaviour_difference_from_haproxy_is_reported_once_and_only_for_affected_configurations(
+        string text, string affected, string unaffected)
     {
         Assert.Single(Import(affected), warning => warning.Contains(text, StringComparison.Ordinal));
         Assert.DoesNotContain(Import(unaffected), warning => warning.Contains(text, StringComparison.Ordinal));
@@ -54,7 +55,8 @@ public sealed class BuiltInDifferenceTests
     [InlineData("default account", "notify_master /bin/true", "notify_master /bin/true nobody")]
     [InlineData("adverts also list", "virtual_ipaddress_excluded { 10.0.10.8 }", "virtual_ipaddress_excluded { 2001:db8::8 }")]
     [InlineData("each step", "}\nvirtual_server 10.0.10.9 80 {\nreal_server 10.0.10.4 80 { HTTP_GET { } }", "")]
-    public void Keepalived_difference_is_reported_once_if_it_applies(string text, string affected, string unaffected)
+    public void Behaviour_difference_from_keepalived_is_reported_once_and_only_for_affected_configurations(
+        string text, string affected, string unaffected)
     {
         Assert.Single(Import(affected), warning => warning.Contains(text, StringComparison.Ordinal));
         Assert.DoesNotContain(Import(unaffected), warning => warning.Contains(text, StringComparison.Ordinal));

@@ -62,7 +62,7 @@ public sealed class HaproxyBindTlsTests : IDisposable
     }
 
     [Fact]
-    public void Client_authentication_for_unknown_names_closes_the_frontend()
+    public void Untranslatable_client_authentication_in_a_crt_list_binds_the_frontend_to_loopback()
     {
         var import = Import($"crt-list {CertificateList("A\nB [ca-file ca.pem verify required] *.test !a.test")}");
         Assert.True(IPAddress.IsLoopback(Assert.Single(Assert.Single(import.AssertValid().Frontends).Binds).Address));

@@ -100,7 +100,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("mode tcp\ndefault_backend none\ntcp-request content reject if { ssl_fc_alpn h2 }")]
     [InlineData("http-response deny if { status 500 }")]
     [InlineData("tcp-request connection reject if { path /invalid-here }")]
-    public void Frontend_with_an_untranslatable_guard_is_closed(string rules)
+    public void Frontend_with_an_untranslatable_access_rule_binds_to_loopback_and_rejects_connections(string rules)
     {
         var import = Import(rules, "");
 
@@ -131,7 +131,7 @@ public sealed class HaproxyFidelityTests
     [Theory]
     [InlineData("", true)]
     [InlineData("option httpchk /own", false)]
-    public void Check_rules_of_defaults_apply_only_with_their_own_option(string line, bool isInherited)
+    public void Http_check_rules_from_defaults_are_not_inherited_by_a_backend_with_its_own_httpchk(string line, bool isInherited)
     {
         var import = Import("", $"defaults\noption httpchk\nhttp-check expect status 204\nbackend b\nserver b 10.0.10.5:80 check\n{line}");
 

@@ -196,7 +196,7 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Frontend_with_plain_and_tls_binds_becomes_two_and_ssl_fc_is_known_in_each()
+    public void Frontend_with_plain_and_tls_binds_is_split_in_two_and_ssl_fc_is_resolved_in_each()
     {
         var import = ImportRun.Of(haproxy: """
             frontend www

@@ -102,7 +102,7 @@ public sealed class HaproxyParserTests
     }
 
     [Fact]
-    public void Rules_on_requests_do_nothing_in_mode_tcp()
+    public void Http_request_rules_are_ignored_in_mode_tcp()
     {
         var import = ImportRun.Of(haproxy: """
             listen app

@@ -11,7 +11,7 @@ public sealed class HaproxySemanticsTests
     [InlineData("server s1 10.0.10.4:80 weight 10\nserver s2 10.0.10.5:80", 10, 1)]
     [InlineData("default-server weight 5\nserver s1 10.0.10.4:80\nserver s2 10.0.10.5:80 weight 6", 5, 6)]
     [InlineData("server s1 10.0.10.4:80\nserver s2 10.0.10.5:80", 100, 100)]
-    public void Weight_that_is_not_given_is_1(string servers, int first, int second)
+    public void Server_without_a_weight_counts_as_weight_1_relative_to_the_other_servers(string servers, int first, int second)
     {
         var backend = Assert.Single(ImportRun.Of(haproxy: $"backend app\n{servers}\n").AssertValid().Backends);
 
@@ -24,7 +24,7 @@ public sealed class HaproxySemanticsTests
     [InlineData("option httpchk HEAD /alive", "HEAD", "/alive")]
     [InlineData("option httpchk\nhttp-check send meth GET uri /alive", "GET", "/alive")]
     [InlineData("option httpchk GET /alive\nhttp-check send hdr X-Probe 1", "GET", "/alive")]
-    public void Method_of_a_check_is_options_unless_it_is_given(string option, string method, string uri)
+    public void Http_check_method_defaults_to_OPTIONS(string option, string method, string uri)
     {
         var backend = Assert.Single(ImportRun.Of(haproxy: $"backend app\nserver s1 10.0.10.4:80 check\n{option}\n").AssertValid().Backends);
 
@@ -37,7 +37,7 @@ public sealed class HaproxySemanticsTests
     [InlineData(
         "option httpchk\nhttp-check connect proto h2\nhttp-check send meth POST uri /grpc.health.v1.Health/Check hdr content-type "
         + "application/grpc\nhttp-check expect status 200")]
-    public void Request_to_a_health_service_of_grpc_is_a_grpc_check(string option)
+    public void Httpchk_to_the_grpc_health_path_is_imported_as_a_grpc_check(string option)
     {
         var import = ImportRun.Of(haproxy: $"backend app\nserver s1 10.0.10.4:80 check\n{option}\n");
 

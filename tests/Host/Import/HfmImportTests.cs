@@ -21,7 +21,7 @@ public sealed class HfmImportTests
         """;
 
     [Fact]
-    public void Rule_becomes_a_backend_with_a_program_for_a_check()
+    public void Hfm_rule_is_imported_as_a_backend_with_an_external_program_check()
     {
         var import = ImportRun.Of(hfm: Rules);
         var backend = Assert.Single(import.AssertValid().Backends);

@@ -78,7 +78,7 @@ public sealed class KeepalivedFidelityTests
         expected, string.Join('|', Assert.Single(ImportRun.Of(Instance($"notify_master {command}")).AssertValid().Vips).Notify.Master));
 
     [Fact]
-    public void Script_that_is_only_named_after_haproxy_is_kept_with_a_warning()
+    public void Script_with_haproxy_only_in_its_name_is_imported_with_a_warning()
     {
         var import = ImportRun.Of("vrrp_script chk_haproxy { script /bin/true }\n" + Instance("track_script { chk_haproxy }"));
 
@@ -96,11 +96,11 @@ public sealed class KeepalivedFidelityTests
     }
 
     [Fact]
-    public void Notify_program_that_controls_a_replaced_program_is_reported() =>
+    public void Notify_command_that_starts_haproxy_produces_a_warning() =>
         Assert.Contains("control haproxy", Assert.Single(ImportRun.Of(Instance("notify_master \"systemctl start haproxy\"")).Warnings));
 
     [Fact]
-    public void Label_is_reported() =>
+    public void Address_label_produces_a_warning() =>
         Assert.Contains("label eth0:1", Assert.Single(ImportRun.Of(Instance("virtual_ipaddress { 10.0.10.8 label eth0:1 }")).Warnings));
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class KeepalivedFidelityTests
     }
 
     [Fact]
-    public void Instance_with_all_addresses_on_another_interface_moves_there() =>
+    public void Vip_uses_the_dev_interface_if_all_its_addresses_specify_it() =>
         Assert.Equal("eth1", Assert.Single(ImportRun.Of(Instance("").Replace("/16", "/16 dev eth1")).AssertValid().Vips).Interface);
 
     [Fact]
@@ -143,11 +143,11 @@ public sealed class KeepalivedFidelityTests
     }
 
     [Fact]
-    public void Routes_do_not_promote_an_unprivileged_program_to_root() =>
+    public void Virtual_routes_do_not_make_an_unprivileged_notify_program_run_as_root() =>
         Assert.DoesNotContain("root", ImportRun.Of(Instance("notify /bin/true nobody\nvirtual_routes { 192.0.2.0/24 dev eth0 }")).Text);
 
     [Fact]
-    public void Check_of_the_haproxy_process_becomes_the_backends_of_the_vip()
+    public void Script_that_checks_the_haproxy_process_becomes_a_backend_requirement_of_the_vip()
     {
         var import = ImportRun.Of(
             keepalived: "vrrp_script s { script \"pidof haproxy\" }\n" + Instance("track_script { s }"),

@@ -34,7 +34,7 @@ public sealed class KeepalivedImportTests
         """;
 
     [Fact]
-    public void Instance_becomes_a_vip_of_version_2()
+    public void Vrrp_instance_is_imported_as_a_vrrp2_vip()
     {
         var vip = Assert.Single(ImportRun.Of(keepalived: Instance).AssertValid().Vips);
 

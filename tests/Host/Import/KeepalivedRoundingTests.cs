@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Import;
 public sealed class KeepalivedRoundingTests
 {
     [Fact]
-    public void Sample_that_keepalived_ships_is_a_good_configuration()
+    public void Sample_configuration_shipped_with_keepalived_imports_as_a_valid_configuration()
     {
         var import = ImportRun.Of(keepalived: """
             global_defs {
@@ -91,7 +91,7 @@ public sealed class KeepalivedRoundingTests
     [Theory]
     [InlineData("garp_master_repeat 0", 1)]
     [InlineData("garp_master_repeat 7", 7)]
-    public void Announcements_are_repeated_once_at_least(string line, int times) =>
+    public void Garp_master_repeat_is_imported_with_a_minimum_of_1(string line, int times) =>
         Assert.Equal(times, Assert.Single(ImportRun.Of(keepalived: Instance(line, "10.0.10.5")).AssertValid().Vips).Garp.Repeat);
 
     [Fact]

@@ -121,7 +121,7 @@ public sealed class KeepalivedServersTests
     }
 
     [Fact]
-    public void Weight_that_is_not_given_is_1()
+    public void Real_server_weight_defaults_to_1()
     {
         var backend = Assert.Single(ImportRun.Of(keepalived: Service("""
             real_server 10.0.10.3 80 {

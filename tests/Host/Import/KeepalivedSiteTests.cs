@@ -80,7 +80,7 @@ public sealed class KeepalivedSiteTests
     }
 
     [Fact]
-    public void File_of_several_machines_becomes_one_configuration_for_all()
+    public void File_with_per_host_conditionals_becomes_one_shared_configuration()
     {
         var import = ImportRun.Of(keepalived: Instance("""
             @main priority 110
@@ -124,7 +124,7 @@ public sealed class KeepalivedSiteTests
     }
 
     [Fact]
-    public void Group_stays_together_and_its_tracks_are_those_of_its_instances()
+    public void Sync_group_is_imported_and_its_track_scripts_apply_to_every_instance()
     {
         var import = ImportRun.Of(keepalived: "vrrp_script app {\n script /usr/local/bin/check-app\n}\n"
             + "vrrp_sync_group both {\n group {\n a\n b\n }\n track_script {\n app\n }\n notify_master /usr/local/bin/up\n}\n"

@@ -124,7 +124,7 @@ public sealed partial class KeywordCoverageTests
     [Theory]
     [InlineData("haproxy", Haproxy)]
     [InlineData("keepalived", Keepalived)]
-    public void Extra_word_on_a_translated_line_is_not_lost(string program, string template)
+    public void Unknown_option_appended_to_any_line_is_not_silently_ignored(string program, string template)
     {
         var lines = Marker().Replace(template, "").Split('\n');
         var before = Import(program, string.Join('\n', lines));

@@ -37,7 +37,7 @@ public sealed class ActorlessShutdownTests
     }
 
     [Fact]
-    public void Node_without_addresses_waits_for_none()
+    public void Shutdown_of_a_node_without_vips_completes_immediately()
     {
         using var checks = new CheckScheduler();
         var services = new NodeServices(

@@ -21,7 +21,7 @@ public sealed class DiskMonitorTests
     }
 
     [Fact]
-    public void Only_newly_lost_session_lines_are_a_problem()
+    public void Lost_session_log_lines_are_reported_only_when_their_count_increases()
     {
         var monitor = new DiskMonitor(_problems, [], () => 3, _ => null);
 
@@ -33,7 +33,7 @@ public sealed class DiskMonitorTests
     }
 
     [Fact]
-    public void Free_space_is_known_only_for_a_folder_on_a_disk()
+    public void Free_space_is_unknown_for_a_virtual_file_system_or_a_missing_folder()
     {
         Assert.True(DiskMonitor.FreeBytesAt(Path.GetTempPath()) > 0);
         Assert.Null(DiskMonitor.FreeBytesAt("/proc"));

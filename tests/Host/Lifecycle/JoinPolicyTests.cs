@@ -33,7 +33,7 @@ public sealed class JoinPolicyTests
     [InlineData(1, "0 -", 1)]
     [InlineData(2, "- 0", 2)]
     [InlineData(2, "- 3", 3)]
-    public void Removed_node_forms_a_cluster_only_if_most_seeds_have_none(int own, string found, int? target) =>
+    public void Removed_node_forms_a_new_cluster_only_if_most_seeds_are_in_no_cluster(int own, string found, int? target) =>
         Assert.Equal(target, Target(own, 9, found, wasRemoved: true));
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class JoinPolicyTests
     [InlineData("a b", "c d", false)]
     [InlineData("a b", "", false)]
     [InlineData("a b", "b c d", false)]
-    public void Exactly_one_of_two_clusters_yields(string own, string other, bool yields) => Assert.Equal(
+    public void Exactly_one_of_two_separate_clusters_merges_into_the_other(string own, string other, bool yields) => Assert.Equal(
         yields,
         JoinPolicy.ShouldMergeInto(own.Split(' '), other.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
 

@@ -15,7 +15,7 @@ public sealed class AkkaConfigBuilderTests
     }
 
     [Fact]
-    public void Endpoint_and_name_of_the_node_are_those_of_the_settings()
+    public void Akka_endpoint_and_roles_come_from_the_node_settings()
     {
         var config = Built("ha.cluster.port = 4055");
         Assert.Equal("cluster", config.GetString("akka.actor.provider"));
@@ -45,7 +45,7 @@ public sealed class AkkaConfigBuilderTests
             Built("").GetTimeSpan("akka.scheduler.tick-duration"), TimeSpan.FromMilliseconds(10), new NodeTimings().ReportDelay / 2);
 
     [Fact]
-    public void Named_types_exist()
+    public void Types_named_in_the_Akka_configuration_exist()
     {
         var config = Built("");
         Assert.NotNull(Type.GetType(config.GetString("akka.cluster.downing-provider-class"), throwOnError: true));
@@ -62,7 +62,7 @@ public sealed class AkkaConfigBuilderTests
     }
 
     [Fact]
-    public void Akka_block_of_the_operator_overrides_ours_with_every_kind_of_value()
+    public void User_akka_block_overrides_the_generated_configuration_for_every_value_type()
     {
         var settings = TestConfig.ReadValid(TestConfig.Node + """
             akka {

@@ -10,7 +10,7 @@ namespace HaActors.Host.Tests.Preflight;
 public sealed class ConfigWarningsTests
 {
     [Fact]
-    public void Certificates_that_expire_within_14_days_or_have_expired_are_noted()
+    public void Certificate_that_has_expired_or_expires_within_14_days_produces_a_warning()
     {
         using var ca = new TestCa();
         var text = $$"""
@@ -51,7 +51,7 @@ public sealed class ConfigWarningsTests
     [InlineData("10.77.0.13:25", null)]
     [InlineData("[::]:25", null)]
     [InlineData("127.0.0.1:25", null)]
-    public void Frontend_on_an_unassigned_address_is_noted(string bind, string? note) => Assert.Equal(note, Notes($$"""
+    public void Frontend_on_an_unassigned_address_produces_a_warning(string bind, string? note) => Assert.Equal(note, Notes($$"""
         {{TestConfig.Node}}{{TestConfig.App}}
         ha.cluster.seeds = ["10.77.0.13:4053"]
         ha.vips.mail { id = 1, addresses = ["10.77.0.101/24"] }
@@ -67,25 +67,26 @@ public sealed class ConfigWarningsTests
     [InlineData("*:25", "10.77.0.12:25", false)]
     [InlineData("*:25", "10.77.0.11:26", false)]
     [InlineData("*:25", "mail.example.org:25", false)]
-    public void Server_that_is_its_own_frontend_is_noted(string bind, string server, bool isNoted) => Assert.Equal(
-        isNoted
-            ?
-            [
-                $"ha.backends.mail.servers.s.address = {server}: frontend smtp uses this server and listens on the same address, "
-                + "which creates a loop",
-            ]
-            : [],
-        Notes($$"""
-            {{TestConfig.Node}}
-            ha.cluster.seeds = ["10.77.0.13:4053"]
-            ha.vips.mail { id = 1, addresses = ["10.77.0.101/24"] }
-            ha.frontends.smtp { bind = "{{bind}}", backend = mail }
-            ha.backends.mail.servers.s.address = "{{server}}"
-            """));
+    public void Server_address_that_points_back_to_its_own_frontend_produces_a_loop_warning(string bind, string server, bool isNoted) =>
+        Assert.Equal(
+            isNoted
+                ?
+                [
+                    $"ha.backends.mail.servers.s.address = {server}: frontend smtp uses this server and listens on the same address, "
+                    + "which creates a loop",
+                ]
+                : [],
+            Notes($$"""
+                {{TestConfig.Node}}
+                ha.cluster.seeds = ["10.77.0.13:4053"]
+                ha.vips.mail { id = 1, addresses = ["10.77.0.101/24"] }
+                ha.frontends.smtp { bind = "{{bind}}", backend = mail }
+                ha.backends.mail.servers.s.address = "{{server}}"
+                """));
 
     /// <summary>One frontend terminates TLS and the next one parses the requests.</summary>
     [Fact]
-    public void Chained_frontends_are_not_noted() => Assert.Empty(Notes(TestConfig.Node + TestConfig.App + """
+    public void Chained_frontends_produce_no_loop_warning() => Assert.Empty(Notes(TestConfig.Node + TestConfig.App + """
         ha.frontends { outer { bind = "*:80", backend = inner }, inner { bind = "127.0.0.1:8080", backend = app } }
         ha.backends.inner.servers.s.address = "127.0.0.1:8080"
         """));
@@ -97,7 +98,7 @@ public sealed class ConfigWarningsTests
     [InlineData("/proc", "ha.log.sessions.to = /proc: is a folder, so a node would not start")]
     [InlineData("/tmp/x.log", null)]
     [InlineData("syslog:/dev/log", null)]
-    public void Session_log_that_cannot_be_opened_is_noted(string to, string? note) =>
+    public void Session_log_that_cannot_be_opened_produces_a_warning(string to, string? note) =>
         Assert.Equal(note, Notes($"{TestConfig.Node}ha.log.sessions.to = \"{to}\"").SingleOrDefault());
 
     private static IEnumerable<string> Notes(string text) =>

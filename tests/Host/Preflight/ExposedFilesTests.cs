@@ -18,7 +18,7 @@ public sealed class ExposedFilesTests : IDisposable
     public void Dispose() => _ca.Dispose();
 
     [Fact]
-    public void Keys_and_passwords_that_every_account_can_read_are_noted()
+    public void World_readable_keys_and_passwords_produce_a_warning()
     {
         var issued = _ca.Issue("www");
         var key = issued.Certificate + ".key";

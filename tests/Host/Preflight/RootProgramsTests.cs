@@ -17,7 +17,7 @@ public sealed class RootProgramsTests : IDisposable
     [InlineData(
         "",
         "ha.vips.web.notify-master and all other programs without script-user run as root, because the account haactors_script is missing")]
-    public void Program_that_runs_as_root_by_default_is_noted(string line, string? note)
+    public void Program_that_runs_as_root_by_default_produces_a_warning(string line, string? note)
     {
         Skip.IfNot(
             Environment.IsPrivilegedProcess && !File.ReadAllText("/etc/passwd").Contains("haactors_script"),

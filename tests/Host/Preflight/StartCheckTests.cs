@@ -35,7 +35,7 @@ public sealed class StartCheckTests
     }
 
     [Fact]
-    public void Missing_interface_is_named_with_those_that_exist()
+    public void Missing_interface_error_lists_the_existing_interfaces()
     {
         // A missing VIP interface does not prevent the start: the VIP waits for it.
         var settings = Settings(FreePorts() + "ha.vips.web { id = 1, interface = eth8, addresses = [\"10.1.0.101/24\"] }");
@@ -47,7 +47,7 @@ public sealed class StartCheckTests
     [Theory]
     [InlineData("ha.cluster.port = ", "ha.cluster.port")]
     [InlineData("ha.admin.pbm.port = ", "ha.admin.pbm")]
-    public void Port_in_use_is_named_with_its_key(string line, string key)
+    public void Port_in_use_is_reported_with_its_configuration_key(string line, string key)
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
@@ -75,7 +75,7 @@ public sealed class StartCheckTests
     }
 
     [Fact]
-    public void Missing_capability_to_end_programs_is_reported()
+    public void Missing_CAP_KILL_is_reported_if_a_track_script_is_configured()
     {
         var settings = TestConfig.ReadValid(TestConfig.Node + "ha.track.ready { type = script, command = /bin/true }");
         Assert.Empty(All.Restrictions(settings));
@@ -85,7 +85,7 @@ public sealed class StartCheckTests
     [Theory]
     [InlineData("systemd/haactors.service", "CapabilityBoundingSet=")]
     [InlineData("packaging/compose.yaml", "cap_add:")]
-    public void Shipped_capabilities_allow_ending_programs_of_another_user(string file, string key) =>
+    public void Shipped_systemd_unit_and_compose_file_grant_CAP_KILL(string file, string key) =>
         Assert.Contains(File.ReadLines(InRepository(file)), line => line.Contains(key) && line.Contains("KILL"));
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class BasicAuthTests : ConfiguredProxyTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Concurrent_uploads_wait_for_the_check(bool http2)
+    public async Task Concurrent_uploads_arrive_intact_after_the_password_check(bool http2)
     {
         UsesHttp2 = http2;
         Configure("", $"ha.backends.app.{Rules(Auth)}");
@@ -59,7 +59,7 @@ public sealed class BasicAuthTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Header_with_the_user_is_removed_from_every_client_request()
+    public async Task Client_supplied_user_header_is_removed_from_every_request()
     {
         Configure(Rules($"{Auth} if {{ path /a }}", "set-header X-User %[auth_user] if { path /a }", "deny if { hdr(X-User) root }"));
 
@@ -71,7 +71,7 @@ public sealed class BasicAuthTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Other_frontend_of_the_backend_removes_the_header_too()
+    public async Task Client_supplied_user_header_is_also_removed_on_other_frontends_of_the_same_backend()
     {
         var rules = Rules(Auth, "set-header X-User %[auth_user]");
         Configure("", $"ha.frontends.admin {{ bind = \"{TestPorts.NextEndpoint()}\", mode = http, backend = app, {rules} }}");
@@ -80,7 +80,7 @@ public sealed class BasicAuthTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Rules_before_the_check_take_effect_once()
+    public async Task Rules_before_basic_auth_are_applied_only_once_per_request()
     {
         Configure(Rules("track-src all 1h", "add-header X-A 1", Auth, "deny 429 if { src-rate(all,1h) gt 1 }"));
         Assert.Equal(200, await StatusAsync("/", Alice));

@@ -18,7 +18,7 @@ public sealed class ConditionTests : ConfiguredProxyTest
     [InlineData("if { hdr_cnt(X-A) gt 1 }", "X-A: 1, 2", "X-A: 1")]
     [InlineData("if { fhdr_cnt(X-A) eq 1 }", "X-A: 1, 2", "")]
     [InlineData("if { hdr(X-A),lower a }", "X-A: A, b", "X-A: b")]
-    public async Task Condition_distinguishes_headers_in_both_protocols(string condition, string matching, string other)
+    public async Task Header_condition_gives_the_expected_result_over_http1_and_http2(string condition, string matching, string other)
     {
         Configure(Rules($"deny {condition}"));
         Assert.Equal((403, 200), (await StatusAsync("/", matching), await StatusAsync("/", other)));
@@ -35,7 +35,7 @@ public sealed class ConditionTests : ConfiguredProxyTest
     [InlineData("path-sub %2E%2e", "/a/%2e%2E/b", "/a/../b")]
     [InlineData("path-reg %2f", "/a%2Fb", "/a/b")]
     [InlineData("url-end %2F", "/a%2f", "/a/")]
-    public async Task Condition_matches_one_URL_and_not_the_other(string condition, string matching, string other)
+    public async Task Url_condition_matches_only_the_expected_URL(string condition, string matching, string other)
     {
         Configure(Rules($"deny if {{ {condition} }}"));
         Assert.Equal((403, 200), (await StatusAsync(matching), await StatusAsync(other)));
@@ -52,7 +52,7 @@ public sealed class ConditionTests : ConfiguredProxyTest
     [Theory]
     [InlineData("percent")]
     [InlineData("percent(cookie(id))")]
-    public async Task Percent_ranges_partition_the_requests(string keyword)
+    public async Task Percent_condition_splits_requests_by_the_configured_ranges(string keyword)
     {
         Configure(
             Rules($"use_backend canary if {{ {keyword} 20 }}", $"return 202 if {{ {keyword} 20-100 }}"),
@@ -76,7 +76,7 @@ public sealed class ConditionTests : ConfiguredProxyTest
     [Theory]
     [InlineData("a.example", "HTTP/1.1 302")]
     [InlineData("b.example", "HTTP/1.1 200")]
-    public async Task Server_name_of_the_handshake_is_independent_of_the_host(string name, string status)
+    public async Task Ssl_fc_sni_returns_the_TLS_server_name_regardless_of_the_host_header(string name, string status)
     {
         using var certificate = TestCa.SelfSigned("a.example", TimeSpan.FromDays(1));
         var file = Files.Write(

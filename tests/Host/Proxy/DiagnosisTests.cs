@@ -11,7 +11,7 @@ public sealed class DiagnosisTests : ConfiguredProxyTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Failure_has_its_cause_and_the_logged_ID_but_no_query(bool usesHttp2)
+    public async Task Failed_request_is_recorded_with_its_cause_and_request_ID_but_without_the_query_string(bool usesHttp2)
     {
         UsesHttp2 = usesHttp2;
         Configure(
@@ -34,7 +34,7 @@ public sealed class DiagnosisTests : ConfiguredProxyTest
     [InlineData("/", 200, "backend app")]
     [InlineData("/x/../admin", 403, "status 403")]
     [InlineData("/old", 301, "status 301")]
-    public async Task Trace_agrees_with_a_real_request(string target, int status, string result)
+    public async Task Route_trace_predicts_the_result_of_a_real_request(string target, int status, string result)
     {
         Configure(Rules("deny if { path-beg /admin }", "redirect location /new code 301 if { path /old }"));
 
@@ -43,7 +43,7 @@ public sealed class DiagnosisTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Trace_counts_nothing_and_hides_secrets()
+    public async Task Route_trace_does_not_update_rate_counters_or_show_secrets()
     {
         Configure(Rules(
             "track-src seen 1h", "deny if { src-rate(seen,1h) gt 2 }", "set-header X-Token swordfish", "set-header X-Id %[unique-id]"));

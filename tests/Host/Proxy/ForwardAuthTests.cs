@@ -18,7 +18,7 @@ public sealed class ForwardAuthTests : ConfiguredProxyTest
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Service_decides_each_request_while_its_body_waits(bool clientHttp2, bool serviceHttp2)
+    public async Task Auth_service_is_queried_for_each_request_without_the_request_body(bool clientHttp2, bool serviceHttp2)
     {
         UsesHttp2 = clientHttp2;
         await using var login = new TestServer(VerifyAsync, serviceHttp2 ? HttpProtocols.Http2 : HttpProtocols.Http1);
@@ -42,7 +42,7 @@ public sealed class ForwardAuthTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Service_receives_the_description_of_the_proxy_and_not_that_of_the_client()
+    public async Task Auth_service_receives_X_Forwarded_headers_set_by_the_proxy_and_not_by_the_client()
     {
         await using var login = new TestServer(VerifyAsync);
         Configure(Rules(Rule), Backend(login.Endpoint));
@@ -56,7 +56,7 @@ public sealed class ForwardAuthTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Later_rules_see_the_headers_of_the_service_only()
+    public async Task Later_rules_see_identity_headers_from_the_auth_service_but_not_from_the_client()
     {
         await using var login = new TestServer(VerifyAsync);
         Configure(Rules($"{Rule} if {{ path /a }}", "return 201 if { hdr(Remote-User) alice }"), Backend(login.Endpoint));

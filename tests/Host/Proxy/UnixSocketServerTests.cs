@@ -14,7 +14,7 @@ public sealed class UnixSocketServerTests : ConfiguredProxyTest
     [InlineData("http", "h1")]
     [InlineData("http", "h2")]
     [InlineData("tcp", "h1")]
-    public async Task Large_messages_pass_after_a_missing_socket_has_been_tried(string mode, string proto)
+    public async Task Large_bodies_are_proxied_to_a_second_unix_socket_when_the_first_is_missing(string mode, string proto)
     {
         var text = string.Join(' ', Enumerable.Range(0, 500_000));
         await using var server = new TestServer(

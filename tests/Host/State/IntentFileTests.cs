@@ -25,7 +25,7 @@ public sealed class IntentFileTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task Format_1_loads_and_survives_a_save()
+    public async Task File_in_format_version_1_loads_and_survives_a_save()
     {
         var copy = FileAt(Path.Combine(_files.Folder, "copy"));
 

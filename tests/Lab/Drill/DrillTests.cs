@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests.Drill;
 public sealed class DrillTests
 {
     [SkippableFact]
-    public void Drill_restores_owners_and_pins_keeps_connections_and_finds_a_blocked_successor()
+    public void Failover_drill_keeps_connections_detects_a_firewalled_backup_and_restores_owners_and_pins()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         site.Lab.Configure("""

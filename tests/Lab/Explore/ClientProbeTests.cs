@@ -10,7 +10,7 @@ namespace HaActors.Lab.Tests.Explore;
 public sealed class ClientProbeTests
 {
     [SkippableFact]
-    public void Timed_out_connection_is_dated_by_its_unanswered_request()
+    public void Loss_time_of_a_timed_out_connection_is_derived_from_its_unanswered_request()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Vip}/24"));
         var lost = DateTime.MinValue;

@@ -23,7 +23,7 @@ public sealed class ExplorerTests(ExplorerTests.Runs runs) : IClassFixture<Explo
 
     [SkippableTheory]
     [MemberData(nameof(Names))]
-    public async Task Schedule_violates_no_invariant(string name)
+    public async Task Fault_injection_schedule_violates_no_invariant(string name)
     {
         LabFixture.Require();
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");

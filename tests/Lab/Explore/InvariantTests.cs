@@ -18,7 +18,7 @@ public sealed class InvariantTests
     [InlineData(11.2, "h1 h2", true)]
     [InlineData(11.0, "", false)]
     [InlineData(11.2, "", true)]
-    public void Address_must_have_one_owner_a_second_after_healing(double until, string owners, bool isViolated)
+    public void Vip_must_have_exactly_one_owner_one_second_after_a_fault_ends(double until, string owners, bool isViolated)
     {
         var wrong = Owners(5, until, owners.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         Expect(isViolated, new OneOwner(), H1Disturbed with { Owners = [.. Owners(0, 5, "h1"), .. wrong, .. Owners(until, 20, "h2")] });
@@ -37,7 +37,7 @@ public sealed class InvariantTests
     [InlineData(0, 2, false)]
     [InlineData(0, 3, true)]
     [InlineData(5, 5, false)]
-    public void Address_may_move_twice_per_step_while_no_node_is_disturbed(int start, int moves, bool isViolated)
+    public void Vip_may_move_at_most_twice_per_step_while_no_node_has_a_fault(int start, int moves, bool isViolated)
     {
         var owners = Enumerable.Range(start, moves + 1).SelectMany(second => Owners(second, second + 1, second % 2 == 0 ? "h1" : "h2"));
         Expect(isViolated, new StableOwners(), H1Disturbed with { Owners = [.. owners] });
@@ -53,7 +53,7 @@ public sealed class InvariantTests
     [InlineData(false, "ready", "ready", false)]
     [InlineData(false, "maint", "ready", true)]
     [InlineData(false, "drain", "drain", true)]
-    public void Acknowledged_command_must_take_effect_and_unacknowledged_command_may(
+    public void Only_an_acknowledged_command_is_required_to_take_effect(
         bool acknowledged, string? onH1, string? onH2, bool isViolated)
     {
         var ledger = new CommandLedger();
@@ -62,7 +62,7 @@ public sealed class InvariantTests
     }
 
     [Fact]
-    public void Refused_command_does_not_excuse_the_loss_of_an_earlier_one()
+    public void Loss_of_an_acknowledged_command_is_a_violation_even_if_a_later_command_failed()
     {
         var ledger = new CommandLedger();
         ledger.Record(new Pin("v1"), "h1", acknowledged: true, "the first command");
@@ -90,7 +90,7 @@ public sealed class InvariantTests
     [InlineData("h2", "h2", 0, 6, true)]
     [InlineData("h2", "h1", 0, 6, false)]       // kept by h2 after a move, and forwarded by the disturbed owner
     [InlineData("h2", "h1", 6, 11, true)]       // opened on the successor, and reset when h1 returns
-    public void Connection_may_be_lost_only_with_its_node_or_the_owner(
+    public void Connection_may_be_lost_only_during_a_fault_of_its_node_or_of_the_vip_owner(
         string node, string owner, double opened, double lost, bool isViolated) =>
         Expect(isViolated, new ConnectionsSurvive(), H1Disturbed with
         {
@@ -113,7 +113,7 @@ public sealed class InvariantTests
     [InlineData(4.6, false)]
     [InlineData(10.8, false)]
     [InlineData(11.2, true)]
-    public void Request_may_fail_only_while_a_node_is_disturbed(double time, bool isViolated) =>
+    public void Request_may_fail_only_while_a_node_has_an_injected_fault(double time, bool isViolated) =>
         Expect(
             isViolated,
             new ClientsServed(),
@@ -124,7 +124,8 @@ public sealed class InvariantTests
     [InlineData("h2", 6.6, 9.0, true)]
     [InlineData("h2", 9.0, 6.2, false)]     // the client fails for only a second
     [InlineData("h1", 9.0, 9.0, false)]     // the disturbed node is not checked
-    public void Status_must_not_be_good_after_a_second_of_failures(string node, double goodUntil, double failingUntil, bool isViolated) =>
+    public void Status_must_not_report_good_once_requests_have_failed_for_a_second(
+        string node, double goodUntil, double failingUntil, bool isViolated) =>
         Expect(isViolated, new HonestStatus(), H1Disturbed with
         {
             Requests = [.. Requests(0, 5, null), .. Requests(5, failingUntil, "refused"), .. Requests(failingUntil, 20, null)],
@@ -145,7 +146,7 @@ public sealed class InvariantTests
     });
 
     [Fact]
-    public void Status_from_before_the_healing_does_not_count_as_recovery() =>
+    public void Good_status_from_before_the_fault_ended_does_not_count_as_recovery() =>
         Expect(isViolated: true, new Recovery(), Empty with { Status = [.. Status("h1", 0, 20, true), .. Status("h2", 0, 10, true)] });
 
     private static void Expect(bool isViolated, Invariant invariant, RoundRecord round) =>

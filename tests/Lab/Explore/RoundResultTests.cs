@@ -39,7 +39,8 @@ public sealed class RoundResultTests
     }
 
     [Fact]
-    public void Shorter_stall_does_not_explain_a_violation() => Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(10, 11)).Outcome);
+    public void Violation_fails_the_round_if_the_machine_stall_is_too_short_to_explain_it() =>
+        Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(10, 11)).Outcome);
 
     [Fact]
     public void Overlapping_stalls_count_once() =>
@@ -52,14 +53,14 @@ public sealed class RoundResultTests
     [Theory]
     [InlineData(0.1, true)]
     [InlineData(0.2, false)]
-    public void Lost_connection_is_explained_by_a_stall_of_three_adverts(double seconds, bool isFailed)
+    public void Lost_connection_is_inconclusive_if_the_machine_stalled_for_three_advert_intervals(double seconds, bool isFailed)
     {
         var round = Empty with { Losses = [Loss], Stalls = [Stall(5 - seconds, 5)] };
         Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.Of(round, [new ConnectionsSurvive()]).Outcome);
     }
 
     [Fact]
-    public void Many_violations_of_one_invariant_are_counted()
+    public void Repeated_violations_of_one_invariant_are_summarized_as_a_count()
     {
         var result = RoundResult.Of(Empty with { Losses = [.. Enumerable.Repeat(Loss, 10)] }, [new ConnectionsSurvive()]);
         Assert.Equal(["and 6 more of this kind"], result.Details.Skip(4));

@@ -11,7 +11,7 @@ public sealed class ScheduleTests
     private static IEnumerable<Round> Rounds => Schedules.Concat(NamedSchedules.All.Values).SelectMany(schedule => schedule.Rounds);
 
     [Fact]
-    public void Provider_adds_its_faults_and_keeps_all_other_steps()
+    public void Adding_cloud_provider_faults_leaves_all_other_steps_unchanged()
     {
         var plain = ScheduleGenerator.Generate(7, rounds: 30);
         var steps = plain.WithProvider().Rounds.SelectMany(round => round.Steps).ToLookup(step => step.Fault is ProviderFault);
@@ -77,7 +77,7 @@ public sealed class ScheduleTests
         Assert.Distinct(round.Steps.Select(step => step.Fault).OfType<OperatorCommand>().Select(command => command.Setting)));
 
     [Fact]
-    public void Every_fault_has_a_time_to_heal() => Assert.All(Rounds.SelectMany(round => round.Steps), step =>
+    public void Every_fault_except_commands_and_reloads_has_a_duration() => Assert.All(Rounds.SelectMany(round => round.Steps), step =>
         Assert.Equal(step.Fault is not (OperatorCommand or Reload), step.Duration > 0));
 
     [Fact]
@@ -86,6 +86,7 @@ public sealed class ScheduleTests
         step => Assert.InRange(step.Fault.Disturbs.Count, 1, schedule.Nodes / 2)));
 
     [Fact]
-    public void Blocked_port_reload_and_command_mark_no_node_as_disturbed() => Assert.All(Rounds.SelectMany(round => round.Steps), step =>
-        Assert.Equal(step.Fault is BlockedClusterPort or Reload or OperatorCommand, step.Fault.Disturbs.Count == 0));
+    public void Blocked_cluster_port_reload_and_operator_command_mark_no_node_as_faulty() =>
+        Assert.All(Rounds.SelectMany(round => round.Steps), step =>
+            Assert.Equal(step.Fault is BlockedClusterPort or Reload or OperatorCommand, step.Fault.Disturbs.Count == 0));
 }

@@ -79,7 +79,7 @@ public sealed class HandoverNetworkTests
     [SkippableTheory]
     [InlineData("10.77.0.101/24")]
     [InlineData("fd77::101/64")]
-    public void Returning_slots_do_not_capture_a_reused_client_port(string address)
+    public void Connection_on_a_reused_client_port_stays_on_its_node_when_its_slot_moves_back(string address)
     {
         using var site = new HandoverSite(address);
         var (h1, h2) = (site.ForwardingEndpoint("h1"), site.ForwardingEndpoint("h2"));
@@ -116,7 +116,7 @@ public sealed class HandoverNetworkTests
 
     /// <summary>The address returns to a node that still forwards packets of unknown connections.</summary>
     [SkippableFact]
-    public void Returning_address_does_not_capture_a_reused_client_port()
+    public void Connection_on_a_reused_client_port_stays_on_its_node_when_the_vip_moves_back()
     {
         using var site = new HandoverSite("10.77.0.101/24");
         using var first = site.Connect();
@@ -131,7 +131,7 @@ public sealed class HandoverNetworkTests
     }
 
     [SkippableFact]
-    public void Kept_address_is_not_announced()
+    public void Previous_owner_does_not_answer_ARP_for_a_vip_that_it_is_draining()
     {
         using var site = new HandoverSite("10.77.0.101/24");
         Assert.NotNull(site.On("h1").KeepAsync(site.Vip, Lifetime).Result);

@@ -17,7 +17,7 @@ public sealed class RelatedTrafficTests
     [InlineData(V4, "dnat ip to 10.99.0.2:7", "far")]
     [InlineData(V6, "dnat ip6 to [fd99::2]:7", "far")]
     [InlineData(V4, "redirect to :7", "h1")]
-    public void Translated_connection_is_counted_and_survives_a_move_and_the_move_back(string vip, string translation, string server)
+    public void Dnat_connection_is_counted_and_survives_a_vip_move_and_the_move_back(string vip, string translation, string server)
     {
         using var site = new HandoverSite(vip);
         Route(through: "h1");

@@ -12,7 +12,7 @@ public sealed class AcmeTests
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
     [SkippableFact]
-    public void Tls_and_dns_challenges_work_with_a_bound_account_and_the_files_are_exported()
+    public void Tls_alpn_and_dns_challenges_work_with_external_account_binding_and_certificates_are_exported()
     {
         using var hosts = CreateHosts();
         var ca = new Pebble("ca", CaAddress, Address, TimeSpan.FromDays(6), requiresEab: true);
@@ -64,7 +64,7 @@ public sealed class AcmeTests
     }
 
     [SkippableFact]
-    public void Example_site_redirects_routes_two_names_and_protects_a_path()
+    public void Https_example_redirects_http_routes_two_host_names_and_password_protects_a_path()
     {
         using var hosts = CreateHosts();
         Programs.Serve("a", "api", $"{Address}:8082");

@@ -59,7 +59,7 @@ public sealed class InstallPageTests
     }
 
     [SkippableFact]
-    public void Dotnet_tool_serves_outside_of_the_checkout()
+    public void Installed_dotnet_tool_serves_a_vip_outside_the_source_tree()
     {
         using var hosts = LabFixture.Hosts(("h1", "10.0.0.11/24"), ("s1", "10.0.0.21/24"), ("client", "10.0.0.9/24"));
         Programs.Serve("s1", "s1", "10.0.0.21:8080");

@@ -43,6 +43,6 @@ public sealed class HowToTests(ITestOutputHelper output)
     [InlineData("HTTP/1.1 503 Service Unavailable\ns1", false)]
     [InlineData("HTTP/1.1 200 OK\ns11", false)]
     [InlineData("s1\nHTTP/1.1 200 OK", false)]
-    public void Excerpt_matches_whole_lines_in_order(string printed, bool matches) =>
+    public void Documented_output_must_match_whole_lines_in_order(string printed, bool matches) =>
         Assert.Equal(matches, new HowToStep("curl", ["HTTP/1.1 200 ...", "s1"]).Matches(printed));
 }

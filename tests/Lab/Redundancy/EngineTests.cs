@@ -80,7 +80,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Closed_vip_is_handed_over_without_loss()
+    public void Vip_stopped_on_the_master_is_handed_over_without_packet_loss()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200);
@@ -98,7 +98,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Closed_vip_is_released_when_the_backups_do_not_preempt()
+    public void Vip_stopped_on_the_master_is_taken_over_even_by_a_backup_with_preempt_off()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200);

@@ -10,7 +10,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 public sealed class EngineV6Tests
 {
     [SkippableFact]
-    public void Both_families_move_together_and_a_client_learns_it_from_the_announcement()
+    public void Ipv4_and_ipv6_addresses_fail_over_together_and_the_client_learns_the_new_mac()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));
         VrrpVariant.EnableV6("client", "2001:db8:77::1");

@@ -100,7 +100,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Link_of_a_killed_process_is_removed_by_its_guard_or_at_the_next_start(bool guard)
+    public void Virtual_mac_interface_of_a_killed_process_is_removed_by_the_crash_guard_or_at_the_next_start(bool guard)
     {
         using var hosts = Hosts();
         var before = LabNetwork.HandoverState("a");
@@ -122,7 +122,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Foreign_link_is_untouched_and_own_link_is_restored_when_removed_or_down()
+    public void Virtual_mac_interface_is_restored_when_removed_or_down_and_a_foreign_interface_is_untouched()
     {
         using var hosts = Hosts();
         Ip("a", "link", "add", Link, "type", "bridge");

@@ -22,7 +22,7 @@ public sealed class SharedMachineTests
     [SkippableTheory]
     [InlineData("0.0.0.0", Own)]
     [InlineData(Vip, Vip)]
-    public void Udp_flow_that_was_tracked_before_its_frontend_or_vip_reaches_the_server(string bind, string target)
+    public void Udp_flow_already_in_conntrack_reaches_the_server_once_its_frontend_and_vip_exist(string bind, string target)
     {
         using var site = new Site(target);
         Run("a", $"{Nft} '{{ type filter hook input priority 0; }}'; nft add rule inet t c ct state invalid drop");
@@ -41,7 +41,7 @@ public sealed class SharedMachineTests
     [InlineData($"{Nft} '{{ type filter hook forward priority 0; }}'; nft add rule inet t c ip daddr {Server} drop", "forward chain")]
     [InlineData($"{Nft} '{{ type filter hook prerouting priority -300; }}'; nft add rule inet t c udp dport 514 notrack", "notrack")]
     [InlineData($"ip route add blackhole {Server}", "not routed")]
-    public void Blocked_frontend_is_a_problem_until_clients_pass(string obstacle, string cause)
+    public void Firewall_or_route_that_blocks_a_frontend_is_reported_until_it_is_removed(string obstacle, string cause)
     {
         using var site = new Site(Own);
         Run("a", obstacle);
@@ -56,7 +56,7 @@ public sealed class SharedMachineTests
     [SkippableTheory]
     [InlineData("iptables-nft")]
     [InlineData("iptables-legacy")]
-    public void Rules_like_dockers_are_found_and_the_advice_fixes_them(string iptables)
+    public void Docker_style_forward_drop_rules_are_detected_and_the_suggested_command_fixes_them(string iptables)
     {
         Skip.IfNot(File.Exists($"/usr/sbin/{iptables}"), "needs Debian package iptables");
         using var site = new Site(Own);
@@ -71,7 +71,7 @@ public sealed class SharedMachineTests
     }
 
     [SkippableFact]
-    public void Bridge_is_reported_only_if_it_filters_and_the_server_shares_the_clients_port()
+    public void Bridge_is_reported_only_if_br_netfilter_is_on_and_server_and_client_share_a_bridge_port()
     {
         Skip.IfNot(File.Exists("/proc/sys/net/bridge/bridge-nf-call-iptables"), "needs the kernel module br_netfilter");
         using var site = new Site(Own);
@@ -93,7 +93,7 @@ public sealed class SharedMachineTests
     [SkippableTheory]
     [InlineData(Own, "0")]
     [InlineData("10.78.0.2", "1")]
-    public void Stop_leaves_forwarding_on_only_if_other_traffic_has_used_it(string target, string expected)
+    public void Ip_forwarding_stays_enabled_after_shutdown_only_if_other_traffic_has_used_it(string target, string expected)
     {
         using var site = new Site(target);
         Run("a", $"ip link add box up type veth peer name box netns {LabNetwork.Namespace("s")}; ip addr add 10.78.0.1/24 dev box");
@@ -109,7 +109,7 @@ public sealed class SharedMachineTests
     }
 
     [SkippableFact]
-    public void Flow_that_another_program_translates_on_the_same_port_keeps_its_source()
+    public void Flow_that_another_program_DNATs_on_the_same_port_keeps_its_source_address()
     {
         using var site = new Site("10.96.0.10");
         Run("s", "ip addr add 10.77.0.22/24 dev eth0");

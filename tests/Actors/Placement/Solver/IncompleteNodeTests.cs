@@ -9,7 +9,8 @@ public sealed class IncompleteNodeTests
     [InlineData(0, true, false, false)]
     [InlineData(100, false, false, true)]
     [InlineData(100, true, true, true)]
-    public void Incomplete_node_is_ranked_last_only_without_another_successor(int weight, bool reachable, bool stopping, bool isRanked)
+    public void Node_that_lacks_a_frontend_is_ranked_last_and_only_if_no_other_backup_is_available(
+        int weight, bool reachable, bool stopping, bool isRanked)
     {
         var world = PlannerInputs.Of(3, 1)
             .With("h1", node => node with { Gaps = node.Gaps.Add("v1", "frontend web") })

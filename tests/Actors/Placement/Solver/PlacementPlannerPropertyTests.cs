@@ -19,7 +19,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
         : Random.Shared.Next();
 
     [Fact]
-    public void Owners_are_as_good_as_the_best_of_all_placements() => ForSmall((input, plan) =>
+    public void Planned_owners_score_as_well_as_the_brute_force_optimum() => ForSmall((input, plan) =>
     {
         var brute = new BruteForce(input);
         var owners = OwnersOf(plan);
@@ -28,7 +28,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Runners_up_are_as_good_as_the_best_of_all_placements_after_a_loss() => ForSmall((input, plan) =>
+    public void Planned_failover_targets_score_as_well_as_the_brute_force_optimum() => ForSmall((input, plan) =>
     {
         var brute = new BruteForce(input);
         var owners = OwnersOf(plan);
@@ -44,7 +44,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Ranking_holds_every_eligible_node_once_and_the_unfit_last() => ForSmall((input, plan) =>
+    public void Ranking_lists_every_eligible_node_once_with_unhealthy_nodes_last() => ForSmall((input, plan) =>
     {
         foreach (var vip in input.Vips)
         {
@@ -97,7 +97,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Loss_of_any_one_node_leaves_the_survivors_even_without_a_new_plan() => ForLarge((input, plan) =>
+    public void Load_stays_balanced_without_replanning_after_any_one_node_fails() => ForLarge((input, plan) =>
     {
         var world = input.After(plan);
         Assert.All(world.Nodes.Take(8), dead => Assert.InRange(world.Without(dead.Name).Spread(), 0, 1));
@@ -117,7 +117,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     }, 40);
 
     [Fact]
-    public void Return_of_a_node_moves_exactly_its_share() => ForLarge((input, plan) =>
+    public void Returning_node_receives_exactly_its_share_of_the_vips() => ForLarge((input, plan) =>
     {
         var world = input.After(plan);
         var alone = world.Without("h1");
@@ -130,7 +130,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
 
     // Failover does not wait for the plan, so a VIP that is planned for any node but the runner-up moves twice.
     [Fact]
-    public void Stop_of_any_node_leaves_its_addresses_to_the_runners_up() => ForLarge((input, plan) =>
+    public void Vips_of_a_stopping_node_move_to_their_second_ranked_nodes() => ForLarge((input, plan) =>
     {
         var world = input.After(plan);
         foreach (var node in world.Nodes.Take(4))
@@ -141,7 +141,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Rolling_restart_moves_each_node_s_share_off_and_back_and_nothing_else() => ForLarge((input, plan) =>
+    public void Rolling_restart_needs_only_the_minimum_number_of_vip_moves() => ForLarge((input, plan) =>
     {
         var world = input.After(plan);
         var whole = world.Nodes;

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Tests.Placement.Solver;
 public sealed class PlacementPlannerTests(ITestOutputHelper output)
 {
     [Fact]
-    public void Six_addresses_on_three_nodes_are_two_each()
+    public void Six_vips_are_distributed_evenly_over_three_nodes()
     {
         var world = PlannerInputs.Of(3, 6);
 
@@ -17,7 +17,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Addresses_of_a_slow_provider_move_for_a_pin_or_a_drain_but_not_for_balance()
+    public void Slow_to_move_vips_move_for_a_pin_or_a_drain_but_not_for_rebalancing()
     {
         var world = PlannerInputs.Of(2, 4);
         world = world with
@@ -32,7 +32,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Loads_follow_the_weights_of_the_nodes()
+    public void Vips_are_distributed_in_proportion_to_node_weights()
     {
         var world = PlannerInputs.Of(0, 8) with { Nodes = [PlannerInputs.Node("h1", 100), PlannerInputs.Node("h2", 300)] };
 
@@ -40,7 +40,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Loads_count_the_weights_of_the_addresses()
+    public void Vip_weights_count_towards_the_load_of_a_node()
     {
         var world = PlannerInputs.Of(2, 5);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => i == 0 ? vip with { Weight = 4 } : vip)] };
@@ -51,7 +51,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Vips_are_placed_at_home_when_balance_allows()
+    public void Vips_are_placed_on_their_home_nodes_when_balance_allows()
     {
         var world = PlannerInputs.Of(3, 3);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => vip with { Home = $"h{3 - i}" })] };
@@ -62,7 +62,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Vips_return_to_a_rejoined_home_if_balance_is_kept()
+    public void Vips_return_to_their_home_node_when_it_rejoins_if_the_load_stays_balanced()
     {
         var world = PlannerInputs.Of(3, 3) with { ReturnHome = true };
         world = world with { Vips = [.. world.Vips.Select((vip, i) => vip with { Home = i == 2 ? "h1" : $"h{i + 1}" })] };
@@ -124,7 +124,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Failed_track_ranks_the_node_last_for_the_addresses_that_name_it()
+    public void Node_with_a_failed_track_check_is_ranked_last_for_the_vips_that_track_it()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip.Name == "v1" ? vip with { Track = ["uplink"] } : vip)] };
@@ -141,7 +141,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void All_nodes_unhealthy_keep_serving_where_they_are()
+    public void No_vip_moves_when_all_nodes_are_unhealthy()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Requires = ["app"] })] };
@@ -153,7 +153,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Apart_group_is_on_different_nodes_before_and_after_a_loss()
+    public void Anti_affinity_vips_are_on_different_nodes_before_and_after_a_node_failure()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => i % 3 == 0 ? vip with { Apart = "dns" } : vip)] };
@@ -168,7 +168,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Together_group_shares_a_ranking_and_counts_each_vip_as_load()
+    public void Vips_of_a_sync_group_share_one_ranking_and_each_counts_as_load()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => i % 3 == 0 ? vip with { Together = "gateway" } : vip)] };
@@ -189,7 +189,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Apart_group_shares_a_node_rather_than_stay_unassigned()
+    public void Anti_affinity_vips_share_a_node_if_there_are_too_few_nodes()
     {
         var world = PlannerInputs.Of(2, 3);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Apart = "dns" })] };
@@ -198,7 +198,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Weight_0_holds_nothing_while_another_node_can()
+    public void Node_with_weight_0_gets_no_vip_while_another_node_is_available()
     {
         var world = PlannerInputs.Of(2, 4);
         world = world with { Nodes = [world.Nodes[0] with { Weight = 0 }, world.Nodes[1]] };
@@ -209,7 +209,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Pin_outranks_balance_and_the_rest_evens_out()
+    public void Pinned_vip_moves_to_its_node_and_the_other_vips_are_rebalanced()
     {
         var world = PlannerInputs.Of(2, 4);
         world = world.After(PlacementPlanner.Make(world));
@@ -243,7 +243,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Address_that_no_member_may_own_has_no_ranking_and_a_reason()
+    public void Vip_without_an_eligible_node_gets_an_empty_ranking_with_an_explanation()
     {
         var world = PlannerInputs.Of(2, 1);
         world = world with { Vips = [world.Vips[0] with { Eligible = ["mail01", "mail02"] }] };
@@ -255,7 +255,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Address_owner_overrides_balance_and_pins_while_it_is_a_member()
+    public void Vrrp_address_owner_gets_its_vips_regardless_of_balance_and_pins()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with
@@ -288,7 +288,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Unreachable_node_keeps_its_rankings_and_others_do_not_move()
+    public void Planned_owners_do_not_change_when_a_node_becomes_unreachable()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world.After(PlacementPlanner.Make(world));
@@ -353,7 +353,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Split_together_group_reunites_without_preemption()
+    public void Split_sync_group_is_reunited_even_with_preempt_off()
     {
         var world = PlannerInputs.Of(2, 2);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Together = "gateway", Preempt = false })] };

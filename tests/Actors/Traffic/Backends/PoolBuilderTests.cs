@@ -63,7 +63,7 @@ public sealed class PoolBuilderTests
     }
 
     [Fact]
-    public void Spill_makes_remote_servers_the_overflow_for_local_ones()
+    public void Remote_servers_are_marked_as_overflow_if_spill_is_on_and_a_local_server_is_up()
     {
         var spilling = Samples.Backend with { PreferLocal = true, Balancing = new BalanceSettings { Spill = true } };
 
@@ -88,7 +88,7 @@ public sealed class PoolBuilderTests
     }
 
     [Fact]
-    public void Pools_are_equal_if_their_servers_are()
+    public void Pools_are_equal_only_if_servers_and_balancing_settings_are_equal()
     {
         var pool = PoolOf(Samples.Backend, Server("a", Other));
 

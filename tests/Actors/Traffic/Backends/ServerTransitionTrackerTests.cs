@@ -66,7 +66,7 @@ public sealed class ServerTransitionTrackerTests : ActorTest
     }
 
     [Fact]
-    public async Task Weight_grows_after_a_server_came_up_again()
+    public async Task Slow_start_ramps_up_the_weight_after_a_server_recovers()
     {
         var backend = StartBackend(S1 with { Health = ServerHealthSettings.None with { SlowStart = TimeSpan.FromSeconds(2) } });
         backend.Tell(CheckResult("s1", HealthState.Up));
@@ -83,7 +83,7 @@ public sealed class ServerTransitionTrackerTests : ActorTest
     }
 
     [Fact]
-    public async Task Weight_and_maxconn_grow_after_maintenance()
+    public async Task Slow_start_ramps_up_weight_and_maxconn_after_maintenance()
     {
         var backend =
             StartBackend(S1 with { MaxConnections = 50, Health = ServerHealthSettings.None with { SlowStart = TimeSpan.FromSeconds(2) } });

@@ -15,7 +15,7 @@ public sealed class FailureTableTests
     public FailureTableTests() => _table = new FailureTable("h1", _clock);
 
     [Fact]
-    public void Older_version_of_a_group_is_ignored()
+    public void Merging_an_older_version_of_a_failure_group_changes_nothing()
     {
         var older = Add("s1");
         Add("s1");
@@ -36,7 +36,7 @@ public sealed class FailureTableTests
     }
 
     [Fact]
-    public void Full_table_drops_the_oldest_groups_and_requests()
+    public void Full_table_evicts_the_oldest_failure_group_and_limits_the_requests_per_group()
     {
         for (var i = 0; i < FailureTable.MaxGroups; i++)
         {
@@ -51,7 +51,7 @@ public sealed class FailureTableTests
     }
 
     [Fact]
-    public void Full_recorder_counts_further_kinds_together()
+    public void Failure_kinds_beyond_the_limit_are_counted_as_other()
     {
         var recorder = new FailureRecorder();
         for (var i = 0; i < FailureRecorder.MaxKinds + 5; i++)

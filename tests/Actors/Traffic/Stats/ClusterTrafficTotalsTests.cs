@@ -36,7 +36,7 @@ public sealed class ClusterTrafficTotalsTests
     }
 
     [Fact]
-    public void Late_report_changes_nothing()
+    public void Out_of_order_traffic_report_is_ignored()
     {
         _totals.Merge(Report("h2", began: 1, version: 2, total: 12, open: 0));
         _totals.Merge(Report("h2", began: 1, version: 1, total: 10, open: 2));
@@ -44,7 +44,7 @@ public sealed class ClusterTrafficTotalsTests
     }
 
     [Fact]
-    public void Report_chunks_of_a_previous_process_stay_counted()
+    public void Totals_from_a_chunked_report_are_kept_after_the_node_restarts()
     {
         _totals.Merge(Report("h2", began: 1, version: 1, total: 10, open: 0) with { Piece = new(0, 1) });
         _totals.Merge(Report("h2", began: 1, version: 1, total: 5, open: 0, server: "s2") with { Piece = new(1, 0) });

@@ -44,7 +44,7 @@ public sealed class HandoverActorTests : ActorTest
     }
 
     [Fact]
-    public void New_owner_that_immediately_lost_the_vip_gets_no_handover_request()
+    public void Handover_request_is_not_sent_to_a_node_that_owned_the_vip_only_briefly()
     {
         var handover = Start(
             HandoverActor.Props(
@@ -128,7 +128,7 @@ public sealed class HandoverActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Request_goes_to_the_real_owner_after_a_transient_owner_declines()
+    public async Task Handover_request_goes_to_the_actual_owner_after_a_transient_owner_declines()
     {
         var handover = Start(
             HandoverActor.Props(
@@ -147,7 +147,7 @@ public sealed class HandoverActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Request_goes_to_the_reported_owner_after_a_former_owner_declines()
+    public async Task Handover_request_goes_to_the_reported_owner_after_a_former_owner_declines()
     {
         var handover = Start(
             HandoverActor.Props(

@@ -26,7 +26,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Owner_keeps_connections_from_before_its_reply_until_two_counts_are_zero()
+    public void Previous_owner_serves_existing_connections_until_it_counts_zero_twice_in_a_row()
     {
         Step(new BecameMaster(false));
         Assert.Equal([new Keep(7)], Step(new HandoverRequested(7, "h2")));
@@ -38,7 +38,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Offer_joins_the_preparation_that_the_plan_started()
+    public void Vip_offer_reuses_a_handover_that_is_already_in_progress()
     {
         Step(new TakeRequested("h1", false));
         Assert.Empty(Step(new TakeRequested("h1", true)));
@@ -80,7 +80,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Route_to_the_current_owner_survives_when_kept_connections_end_during_a_return()
+    public void Node_taking_a_vip_back_keeps_its_redirect_to_the_owner_when_its_own_old_connections_end()
     {
         // This node is h1, with a route to h0 from an earlier move. h2 took the address and gives it back.
         var toH0 = new NodeRoute("h0", "10.77.0.10", "");
@@ -101,7 +101,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Previous_owner_keeps_connections_until_the_drain_timeout()
+    public void Previous_owner_serves_its_connections_until_the_drain_timeout()
     {
         PrepareToGive();
         Step(new LeftMaster());
@@ -112,7 +112,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Owner_stops_keeping_if_the_takeover_times_out()
+    public void Owner_cancels_the_handover_if_the_new_owner_does_not_take_over_in_time()
     {
         PrepareToGive();
         Assert.Contains(new StopKeeping(Abort: false), Step(new KeepingTimedOut(1)));
@@ -120,7 +120,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Temporary_owner_notifies_the_silent_new_owner_when_keeping_ends()
+    public void Previous_owner_announces_the_end_of_its_drain_even_after_a_temporary_failback()
     {
         PrepareToGive();
         Step(new LeftMaster());
@@ -137,7 +137,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Previous_owner_stops_keeping_when_it_takes_the_address_back()
+    public void Previous_owner_stops_draining_when_it_takes_the_vip_back()
     {
         PrepareToGive();
         Step(new LeftMaster());
@@ -147,7 +147,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Temporary_owner_resumes_keeping_when_the_silent_new_owner_returns()
+    public void Previous_owner_resumes_draining_when_the_unresponsive_new_owner_returns()
     {
         PrepareToGive();
         Step(new LeftMaster());
@@ -161,7 +161,7 @@ public sealed class HandoverStateMachineTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Owner_stops_keeping_if_the_silent_new_owner_does_not_return(bool isLost)
+    public void Previous_owner_stops_draining_if_the_unresponsive_new_owner_does_not_return(bool isLost)
     {
         PrepareToGive();
         Step(new LeftMaster());
@@ -182,7 +182,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Restarted_owner_resumes_keeping_and_counting()
+    public void Owner_resumes_the_handover_and_connection_counting_after_an_actor_restart()
     {
         PrepareToGive();
         Assert.Equal([new Keep(1)], Step(new Resumed()));
@@ -191,7 +191,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Removed_vip_aborts_its_kept_connections()
+    public void Removing_a_vip_aborts_the_connections_that_are_still_draining()
     {
         PrepareToGive();
         Step(new LeftMaster());
@@ -201,7 +201,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Vip_removed_during_a_return_move_leaves_no_route()
+    public void Redirect_is_removed_if_the_vip_is_deleted_while_it_moves_back()
     {
         PrepareToGive();
         Step(new LeftMaster());
@@ -211,7 +211,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Non_owner_replies_immediately_without_a_route() =>
+    public void Node_that_does_not_own_the_vip_replies_to_a_handover_request_without_a_redirect_target() =>
         Assert.Equal([new SendReply("h2", 3, null)], Step(new HandoverRequested(3, "h2")));
 
     [Theory]
@@ -221,7 +221,7 @@ public sealed class HandoverStateMachineTests
     [InlineData("lost", false)]
     [InlineData("unroutable", true)]
     [InlineData("slow", false)]
-    public void Failed_preparation_allows_a_plain_move_only_if_a_system_cannot_keep_connections(string failure, bool isAgreed)
+    public void Failed_handover_allows_a_move_only_if_a_node_is_unable_to_preserve_connections(string failure, bool isAgreed)
     {
         Step(new TakeRequested("h1", false));
         if (failure is "unroutable" or "slow")
@@ -245,7 +245,7 @@ public sealed class HandoverStateMachineTests
         Assert.Equal([new Proceed(null, IsAgreed: false)], Step(new TakeRequested(null, false)));
 
     [Fact]
-    public void Offer_is_answered_when_the_preparation_is_done()
+    public void Vip_offer_is_accepted_once_the_redirect_to_the_owner_is_installed()
     {
         Step(new TakeRequested("h1", true));
         Step(new OwnerReplied(1, ToH1));
@@ -272,7 +272,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Owner_stops_keeping_if_the_new_owner_dies_before_the_move()
+    public void Owner_cancels_the_handover_if_the_new_owner_dies_before_the_move()
     {
         Step(new BecameMaster(false));
         Step(new HandoverRequested(1, "h2"));
@@ -294,7 +294,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Move_that_does_not_happen_is_undone()
+    public void Redirect_is_removed_if_the_takeover_times_out()
     {
         Prepare(ToH1);
         Assert.Contains(new StopRedirect(), Step(new TakingTimedOut(1)));
@@ -302,7 +302,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Chain_of_moves_is_shortened_when_the_one_in_the_middle_has_nothing_left()
+    public void Redirect_chain_skips_an_intermediate_node_once_it_has_no_connections()
     {
         // This node is h3; h2 forwards to h1.
         Prepare(ToH2);
@@ -312,7 +312,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Middle_of_a_chain_reports_its_next_hop_when_keeping_ends()
+    public void Intermediate_node_of_a_redirect_chain_announces_its_next_hop_when_its_connections_end()
     {
         Prepare(ToH1);
         Step(new BecameMaster(false));
@@ -347,7 +347,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Address_lost_without_a_plan_leaves_no_route()
+    public void Redirect_is_removed_when_the_node_loses_the_vip_unexpectedly()
     {
         Prepare(ToH1);
         Step(new BecameMaster(false));

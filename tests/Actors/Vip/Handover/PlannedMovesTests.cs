@@ -7,7 +7,7 @@ namespace HaActors.Actors.Tests.Vip.Handover;
 public sealed class PlannedMovesTests
 {
     [Fact]
-    public void Takeover_notice_is_valid_until_the_second_report_of_the_new_owner()
+    public void Announced_vip_owner_is_trusted_until_that_node_has_sent_two_reports()
     {
         // The first report may have been in flight when the node took the VIP.
         var moves = new PlannedMoves { Snapshot = Snapshots.Of(3) };
@@ -29,7 +29,7 @@ public sealed class PlannedMovesTests
     }
 
     [Fact]
-    public void End_of_keeping_is_repeated_when_a_node_joins_or_rejoins()
+    public void End_of_a_drain_is_announced_again_when_a_node_joins_or_restarts()
     {
         var (moves, route) = EndedKeeping();
         var before = moves.Snapshot!.View.Nodes.Values;
@@ -42,7 +42,7 @@ public sealed class PlannedMovesTests
     }
 
     [Fact]
-    public void End_of_keeping_is_not_repeated_after_the_node_has_owned_the_vip_again()
+    public void End_of_a_drain_is_not_announced_again_once_the_node_has_regained_the_vip()
     {
         var (moves, _) = EndedKeeping();
         moves.Set(Samples.Vips(1)[0], HandoverState.Initial with { IsMaster = true });

@@ -45,7 +45,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Reassigned_slot_is_forwarded_once_its_new_holder_is_informed()
+    public void Traffic_of_a_reassigned_slot_moves_once_the_new_holder_has_the_current_table()
     {
         var assignment = Assign(InitialAssignment("h2"), "h3");
         Assert.Equal("h2", assignment.Targets[0]);
@@ -64,7 +64,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Silent_node_gets_nothing_new_and_keeps_its_connections()
+    public void Suspected_node_gets_no_new_connections_but_keeps_its_existing_ones()
     {
         _syncStates["h2"] = PeerSyncState.Suspected;
 
@@ -74,7 +74,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Slot_of_a_silent_node_waits_until_its_successor_is_informed()
+    public void Slot_of_a_suspected_node_moves_only_after_its_successor_has_the_current_table()
     {
         _syncStates["h2"] = PeerSyncState.Suspected;
         Assert.Equal("h2", Assign(InitialAssignment("h2"), "h3").Targets[0]);
@@ -85,7 +85,7 @@ public sealed class SlotAssignmentTests
 
     /// <summary>A node that still uses the previous table forwards unknown connections to the holder in that table.</summary>
     [Fact]
-    public void Slot_of_a_silent_node_moves_immediately_to_a_successor_that_forwards_to_it()
+    public void Slot_of_a_suspected_node_moves_immediately_if_the_successor_already_forwards_to_that_node()
     {
         (_syncStates["h2"], _syncStates["h3"]) = (PeerSyncState.Suspected, PeerSyncState.OnPreviousTable);
 
@@ -102,7 +102,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Nothing_is_sent_to_a_former_holder_that_has_died()
+    public void Unknown_connections_are_not_forwarded_to_a_dead_previous_slot_holder()
     {
         var assignment = Assign(InitialAssignment("h2"), Self);
         _syncStates["h2"] = PeerSyncState.Gone;
@@ -111,7 +111,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Former_holder_before_one_that_has_died_still_gets_its_connections()
+    public void Unknown_connections_go_to_the_earlier_slot_holder_if_the_latest_holder_has_died()
     {
         var assignment = Assign(InitialAssignment("h2"), "h3").Settle();
         _syncStates["h3"] = PeerSyncState.Gone;
@@ -120,7 +120,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Returned_slot_forwards_unknown_connections_until_the_table_settles()
+    public void Slot_given_back_to_its_previous_holder_is_still_served_locally_until_the_table_settles()
     {
         var assignment = Assign(Assign(InitialAssignment("h2"), Self).Settle(), "h2");
 

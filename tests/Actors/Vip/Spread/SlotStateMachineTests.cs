@@ -14,7 +14,7 @@ public sealed class SlotStateMachineTests
     private static readonly SlotState Shared = Step(SlotState.Initial).State.DropHistory();
 
     [Fact]
-    public void Unchanged_input_requires_no_work_until_the_state_is_invalidated()
+    public void Unchanged_input_recomputes_no_slots_until_the_state_is_invalidated()
     {
         var steady = Step(Shared).State;
 

@@ -63,6 +63,6 @@ public sealed class SlotTableTests
     public void All_slots_are_unassigned_without_nodes() => Assert.All(SlotTable.Assign(new Dictionary<string, int>()), Assert.Empty);
 
     [Fact]
-    public void Nodes_of_weight_0_share_among_themselves() =>
+    public void Slots_are_shared_among_all_nodes_if_every_weight_is_0() =>
         Assert.Equal(["h1", "h2"], SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 0, ["h2"] = 0 }).Distinct().Order());
 }

@@ -19,7 +19,7 @@ public sealed class SpreadActorTests : ActorTest
         Samples.Vip("web") with { Spread = VipSpread.Clients, DrainTimeout = TimeSpan.FromMinutes(1) };
 
     [Fact]
-    public async Task Slots_go_to_another_node_once_it_knows_its_table()
+    public async Task Slots_move_to_a_peer_only_after_it_reports_the_same_slot_table()
     {
         var actor = StartActor();
         actor.Tell(SnapshotWith());
@@ -129,7 +129,7 @@ public sealed class SpreadActorTests : ActorTest
 
     /// <summary>The other joining node already has its slots, but the connections were opened before it joined.</summary>
     [Fact]
-    public async Task Nodes_that_join_together_forward_to_the_earlier_member()
+    public async Task Node_that_joins_together_with_another_forwards_unknown_connections_to_the_existing_member()
     {
         var all = new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 100 }.ToImmutableDictionary();
 
@@ -199,7 +199,7 @@ public sealed class SpreadActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Connections_of_the_node_are_in_its_next_report()
+    public async Task Node_reports_its_connection_count()
     {
         Handover.Connections = 12;
         StartActor().Tell(SnapshotWith());
@@ -210,7 +210,7 @@ public sealed class SpreadActorTests : ActorTest
     [Theory]
     [InlineData(60, 2)]
     [InlineData(0.1, 1)]
-    public async Task Tables_are_reported_as_long_as_connections_of_them_may_be_open(double drainTimeout, int tables)
+    public async Task Previous_slot_table_is_reported_until_the_drain_timeout_expires(double drainTimeout, int tables)
     {
         var actor = Start(
             SpreadActor.Props(

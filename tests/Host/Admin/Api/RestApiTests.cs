@@ -30,7 +30,7 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Login_of_the_page_and_wrong_token_are_refused()
+    public async Task Status_page_login_and_wrong_token_are_rejected_with_401()
     {
         await _node.ReloadAsync("ha.admin.http.auth = [\"a:b\"]");
 
@@ -53,7 +53,7 @@ public sealed class RestApiTests : IAsyncLifetime
     [InlineData("POST /v1/vip/move?vip=x&node=h2", 422, "no such VIP")]
     [InlineData("GET /v1/events/stream?last=x", 422, "last")]
     [InlineData("GET /v1/vip", 503, "rejoining")]
-    public async Task Error_is_a_problem_document(string request, int status, string detail)
+    public async Task Invalid_request_returns_an_application_problem_json_response(string request, int status, string detail)
     {
         using var response = await _node.SendAsync(request);
 
@@ -65,7 +65,7 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_one_of_several_writers_with_the_same_tag_succeeds()
+    public async Task Only_one_of_several_concurrent_requests_with_the_same_ETag_succeeds()
     {
         using var read = await _node.SendAsync("GET /v1/node");
 
@@ -77,7 +77,7 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stream_reports_a_change_with_the_name_of_its_token_and_ends_when_its_own_is_revoked()
+    public async Task Event_stream_names_the_token_used_for_a_change_and_closes_when_the_readers_token_is_revoked()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         using var stream = await _node.SendAsync("GET /v1/events/stream", "user");
@@ -94,7 +94,7 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Description_passes_the_rules_of_OpenApi_and_has_every_command()
+    public async Task OpenApi_document_is_valid_and_covers_every_command()
     {
         var (document, diagnostic) = OpenApiDocument.Parse($"{await _node.JsonAsync("GET /v1/openapi.json")}", "json");
 

@@ -14,7 +14,7 @@ public sealed class RejoinTests : IDisposable
     public void Dispose() => _system.Terminate().Wait(Timeout);
 
     [Fact]
-    public async Task Status_reports_the_rejoin_and_other_commands_fail_with_that_reason()
+    public async Task While_the_node_rejoins_status_shows_a_warning_and_other_commands_fail()
     {
         var link = new GuardianLink(TimeSpan.Zero);
         link.Attach(_system.DeadLetters, Task.CompletedTask);
@@ -31,7 +31,7 @@ public sealed class RejoinTests : IDisposable
     }
 
     [Fact]
-    public async Task Next_guardian_answers_the_queries_of_a_stopped_one_but_not_its_commands()
+    public async Task Queries_are_retried_after_an_actor_system_restart_but_commands_are_not()
     {
         var (link, stopped) = (new GuardianLink(Timeout), new TaskCompletionSource());
         link.Attach(_system.ActorOf(Props.Create(() => new Guardian(false))), stopped.Task);

@@ -42,7 +42,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_notes_dropped_rules()
+    public async Task Reload_warns_if_a_later_assignment_drops_rules()
     {
         Write("ha.frontends.www.connection-rules = [reject]\nha.frontends.www.connection-rules = [accept]");
 
@@ -84,7 +84,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Backend_that_notifies_after_each_reload_counts_as_changed()
+    public async Task Backend_with_notify_first_counts_as_changed_on_every_reload()
     {
         const string more = "ha.backends.b { notify-first = true, check { }, servers.x.address = \"127.0.0.1:1\" }\n";
         Write(more);
@@ -136,7 +136,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_without_actors_is_refused_and_can_be_tried_again()
+    public async Task Reload_fails_while_the_actor_system_is_down_and_succeeds_afterwards()
     {
         _reloader.Apply = null;
         Write("ha.backends.app.servers.s1.weight = 60");
@@ -146,7 +146,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_by_signal_without_actors_is_applied_by_the_next_ones()
+    public async Task Reload_by_signal_waits_until_the_actor_system_is_running_again()
     {
         _reloader.Apply = null;
         Write("ha.backends.app.servers.s1.weight = 60");
@@ -185,7 +185,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Stop_of_previous_actors_does_not_unregister_their_successors()
+    public async Task Unregistering_an_old_reload_handler_does_not_remove_the_current_handler()
     {
         ApplySettings former = _ => throw new InvalidOperationException();
         _reloader.ClearApply(former);
@@ -204,7 +204,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public void Show_gives_values_with_their_lines() =>
+    public void Config_show_lists_each_value_with_its_source() =>
         Assert.Contains("\"path\":\"ha.backends.app.servers.s1.weight\",\"value\":\"50\",\"source\":", _reloader.Show(RowFormat.Json).Text);
 
     private void Write(string more) => File.WriteAllText(_file, Start + more);

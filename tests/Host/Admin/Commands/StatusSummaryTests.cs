@@ -11,14 +11,14 @@ public sealed class StatusSummaryTests
     private static readonly AdminMessages.ServerRow Server = new("app", "s1", "", "up", "ready", "L4OK", 100, 0, 0);
 
     [Fact]
-    public void Healthy_cluster_has_one_finding()
+    public void Healthy_cluster_reports_only_that_all_vips_are_served()
     {
         var finding = Assert.Single(StatusSummary.Of([Web, Web with { Name = "mail" }], [Node], [Server], [], []));
         Assert.Equal((StatusLevel.Good, "2 of 2 addresses served"), (finding.Level, finding.Text));
     }
 
     [Fact]
-    public void Address_without_an_owner_is_bad()
+    public void Vip_without_an_owner_sets_the_status_to_bad()
     {
         var finding = Assert.Single(StatusSummary.Of([Web with { Owner = "" }], [Node], [Server], [], []));
         Assert.Equal((StatusLevel.Bad, "0 of 1 address served", "web"), (finding.Level, finding.Text, finding.Subjects));
@@ -31,7 +31,8 @@ public sealed class StatusSummaryTests
     [InlineData("joining", false, "", StatusLevel.Wanted, "h1 joining")]
     [InlineData("up", false, "h2 h3", StatusLevel.Warning, "h1 cannot reach h2 h3")]
     [InlineData("up", true, "", StatusLevel.Wanted, "h1 drained")]
-    internal void Node_that_is_not_in_full_service_is_named(string status, bool drained, string unreachable, StatusLevel level, string text)
+    internal void Missing_unreachable_joining_or_drained_node_is_listed_in_the_status(
+        string status, bool drained, string unreachable, StatusLevel level, string text)
     {
         var finding = Assert.Single(
             StatusSummary.Of([], [Node with { Status = status, Drained = drained, Unreachable = unreachable }], [Server], [], []));
@@ -52,7 +53,7 @@ public sealed class StatusSummaryTests
     }
 
     [Fact]
-    public void Closed_frontend_is_named_once()
+    public void Frontend_closed_on_several_nodes_is_listed_once()
     {
         var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h1", "closed", 0, 0, 0, 0, 0, 0, 0);
         var finding = Assert.Single(
@@ -72,7 +73,7 @@ public sealed class StatusSummaryTests
     }
 
     [Fact]
-    public void Backend_without_a_server_comes_first()
+    public void Backend_without_a_usable_server_is_listed_first()
     {
         var findings = StatusSummary.Of(
             [Web],
@@ -86,7 +87,7 @@ public sealed class StatusSummaryTests
     }
 
     [Fact]
-    public void Problem_of_a_node_comes_before_the_served_addresses()
+    public void Node_problem_is_listed_before_the_count_of_served_vips()
     {
         var findings =
             StatusSummary.Of([Web], [Node], [Server], [], [new("disk", ProblemSeverity.Warning, "h1: full", "") { Nodes = ["h1"] }]);
@@ -102,7 +103,7 @@ public sealed class StatusSummaryTests
             NagiosText.Of(StatusSummary.Of([Web], [Node], [Server], [], [new("owner", severity, "a | b\nc", "") { Vips = ["web"] }])));
 
     [Fact]
-    public void Drain_is_ok_for_Nagios() => Assert.Equal(
+    public void Drained_node_gives_Nagios_status_OK() => Assert.Equal(
         "OK: h1 drained\ngood: 1 of 1 address served",
         NagiosText.Of(StatusSummary.Of([Web], [Node with { Drained = true }], [Server], [], [])));
 }

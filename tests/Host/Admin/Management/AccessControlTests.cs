@@ -40,7 +40,7 @@ public sealed class AccessControlTests : IDisposable
     }
 
     [Fact]
-    public async Task Own_account_runs_everything_by_port_and_by_file()
+    public async Task Account_of_the_node_process_has_full_access_over_tcp_and_the_unix_socket()
     {
         await using var node = Start();
         Assert.Equal("no luck\n", (await node.PbmAsync("test", "fail")).Error);
@@ -48,7 +48,7 @@ public sealed class AccessControlTests : IDisposable
     }
 
     [SkippableFact]
-    public async Task Member_of_the_group_runs_everything_through_the_file()
+    public async Task Member_of_the_configured_group_has_full_access_over_the_unix_socket()
     {
         await using var node = Start(group: "adm");
         var group = File.ReadLines("/etc/group").Select(line => line.Split(':')).First(fields => fields[0] == "adm")[2];

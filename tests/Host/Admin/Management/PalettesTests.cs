@@ -19,7 +19,7 @@ public sealed class PalettesTests : IDisposable
     [Theory]
     [InlineData("name")]
     [InlineData("\"name\":\"h1\"", "-o", "json")]
-    public async Task Show_succeeds(string mark, params string[] switches)
+    public async Task Node_show_prints_a_table_or_json(string mark, params string[] switches)
     {
         var response = await RunAsync("node", "show", switches);
         Assert.True(response.Ok);
@@ -32,7 +32,7 @@ public sealed class PalettesTests : IDisposable
         subject => Assert.Equal(PbmLevel.User, Palettes.All.Single(known => known.Palette == subject && known.Name == "show").Level));
 
     [Fact]
-    public void Only_commands_that_read_are_open_below_admin() => Assert.All(
+    public void Only_read_only_commands_are_allowed_below_admin_level() => Assert.All(
         Palettes.All.Where(command => command.Level < PbmLevel.Admin),
         command => Assert.Contains(
             command.Name, new[] { "show", "history", "explain", "plan", "tail", "sessions", "table", "errors", "route", "frontends" }));
@@ -64,7 +64,7 @@ public sealed class PalettesTests : IDisposable
     }
 
     [Fact]
-    public async Task Release_takes_a_vip()
+    public async Task Release_command_accepts_a_vip_argument()
     {
         Assert.Equal("web released", (await RunAsync("vip", "release", "-vip", "web")).Text);
     }
@@ -77,7 +77,8 @@ public sealed class PalettesTests : IDisposable
     [InlineData("vip", "plan", "lose", "-lose", "h3")]
     [InlineData("vip", "plan", "h4", "-join", "h4", "-o", "json")]
     [InlineData("events", "tail", "backup to master")]
-    public async Task Command_succeeds(string palette, string command, string mark, params string[] switches)
+    public async Task Valid_command_succeeds_and_prints_the_expected_text(
+        string palette, string command, string mark, params string[] switches)
     {
         var response = await RunAsync(palette, command, switches);
         Assert.True(response.Ok);

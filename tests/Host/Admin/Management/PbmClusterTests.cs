@@ -61,7 +61,7 @@ public sealed class PbmClusterTests
     }
 
     [Fact]
-    public async Task Leave_makes_this_node_leave()
+    public async Task Cluster_leave_command_removes_the_node_from_the_cluster()
     {
         await using var node = await StartAsync();
         var removed = new TaskCompletionSource();

@@ -63,7 +63,7 @@ public sealed class PbmCommandTests : IAsyncLifetime
 
     [Theory]
     [InlineData("throw", "broken inside")]
-    public async Task Broken_handler_fails_its_command_and_not_the_next(string command, string reason)
+    public async Task Exception_in_a_handler_fails_only_that_command(string command, string reason)
     {
         var result = await _node.PbmAsync("test", command);
         Assert.Equal(PbmStatus.Failed, result.Status);
@@ -91,7 +91,7 @@ public sealed class PbmCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Help_lists_what_the_node_offers()
+    public async Task Help_lists_the_commands_of_the_node_with_their_switches()
     {
         var result = await _node.PbmAsync("help");
         Assert.Equal(PbmStatus.Success, result.Status);
@@ -111,7 +111,7 @@ public sealed class PbmCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Help_of_the_program_needs_no_node()
+    public async Task Help_switch_works_without_a_running_node()
     {
         using var output = new StringWriter();
         Assert.Equal(PbmStatus.Success, await PbmClient.RunAsync(["--help"], TextReader.Null, output, TextWriter.Null));

@@ -36,7 +36,7 @@ public sealed class PbmListenerTests
     }
 
     [Fact]
-    public async Task Odd_number_of_arguments_is_a_switch_without_a_value()
+    public async Task Trailing_switch_without_a_value_is_named_in_the_response()
     {
         await using var node = PbmNode.Start(TestPalette.Commands());
         using var client = await node.ConnectAsync();

@@ -42,7 +42,7 @@ public sealed class PbmTerminalTests
     public void Replies_that_are_not_tables_are_unchanged(string reply) => Assert.Equal(reply, new Screen(20, 24, true).Show(reply));
 
     [Fact]
-    public void States_have_colours_where_the_terminal_has_them()
+    public void States_are_coloured_only_if_the_terminal_supports_colour()
     {
         const string table = "name  status\nh1    up\nh2    down";
         Assert.Equal(

@@ -31,7 +31,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
     public void Dispose() => _system.Dispose();
 
     [Fact]
-    public void Product_uses_only_publicly_known_members()
+    public void Adapter_uses_only_Petabridge_members_from_the_public_quickstart()
     {
         using var image = new PEReader(File.OpenRead(typeof(PetabridgeAdapter).Assembly.Location));
         var metadata = image.GetMetadataReader();
@@ -45,7 +45,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
     }
 
     [SkippableFact]
-    public async Task Commands_run_with_their_switches_progress_and_failures()
+    public async Task Adapter_passes_on_switches_progress_output_and_errors()
     {
         Start(TestPalette.Commands(), PbmLevel.Admin);
         Assert.Equal(new PbmResult(0, "hi!\n", ""), await PbmAsync("test", "echo", "-M", "hi", "-s", "!"));
@@ -55,7 +55,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
     }
 
     [SkippableFact]
-    public async Task Level_applies_to_every_client()
+    public async Task Command_above_the_configured_access_level_is_rejected()
     {
         Start(Palettes.All.Concat(TestPalette.Commands()), PbmLevel.User);
         Assert.Equal(0, (await PbmAsync("test", "count")).Status);

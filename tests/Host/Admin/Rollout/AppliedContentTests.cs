@@ -17,7 +17,7 @@ public sealed class AppliedContentTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    public async Task Named_files_reach_a_node_that_does_not_have_them()
+    public async Task Files_referenced_by_the_configuration_are_copied_to_a_node_that_lacks_them()
     {
         using var certificate = TestCa.SelfSigned("example.org", TimeSpan.FromDays(1));
         var key = System.Security.Cryptography.X509Certificates.ECDsaCertificateExtensions.GetECDsaPrivateKey(certificate)!;
@@ -53,7 +53,7 @@ public sealed class AppliedContentTests : IDisposable
     }
 
     [Fact]
-    public async Task Changed_list_is_a_new_revision_and_a_rollback_restores_it()
+    public async Task Changed_ban_list_file_creates_a_revision_and_rollback_restores_the_old_list()
     {
         foreach (var address in new[] { "192.0.2.1", "192.0.2.2" })
             Assert.True((await _cluster.ApplyAsync(2, $"ha.clients.banned = [\"{_cluster.Files.Write("list", address)}\"]")).Changed);
@@ -65,7 +65,7 @@ public sealed class AppliedContentTests : IDisposable
     }
 
     [Fact]
-    public async Task Failed_first_change_restores_a_list_that_was_edited_in_place()
+    public async Task Rollback_of_the_first_apply_restores_a_ban_list_that_was_edited_in_place()
     {
         var (h1, banned) = (_cluster.Nodes[0], $"ha.clients.banned = [\"{_cluster.Files.Write("list", "192.0.2.1")}\"]");
         h1.WriteOwnFile(banned);
@@ -78,7 +78,7 @@ public sealed class AppliedContentTests : IDisposable
     }
 
     [Fact]
-    public async Task Local_key_keeps_the_value_of_the_node()
+    public async Task Apply_does_not_overwrite_a_setting_that_the_node_declares_local()
     {
         H3.WriteOwnFile("ha.node.local-keys = [\"ha.backends.app.servers.*.weight\"]");
         await H3.Reloader.ReloadAsync();
@@ -92,7 +92,7 @@ public sealed class AppliedContentTests : IDisposable
     [InlineData("ha.log.level = debug", "ha.log.level: is a local key")]
     [InlineData("ha.backends.app.balanse = x", "new.conf:3")]
     [InlineData("ha {", "new.conf")]
-    public async Task Invalid_or_local_value_is_refused(string line, string error) =>
+    public async Task Apply_rejects_invalid_settings_and_node_local_settings(string line, string error) =>
         Assert.Contains(error, (await Assert.ThrowsAsync<RevisionException>(() => _cluster.ApplyAsync(2, line))).Message);
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class RolloutNodeTests
     [InlineData("starting", "ready", "Undecided")]
     [InlineData("down", "ready", "Down")]
     [InlineData("up", "maint", "Down")]
-    public void Backend_and_its_frontend_have_the_state_of_the_best_server(string state, string admin, string expected)
+    public void Backend_and_frontend_state_is_that_of_the_healthiest_server(string state, string admin, string expected)
     {
         var dead = new AdminMessages.ServerRow("app", "s1", "", "down", "ready", "L4CON", 1, 0, 0);
 

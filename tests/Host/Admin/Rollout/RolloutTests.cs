@@ -16,7 +16,7 @@ public sealed class RolloutTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    public async Task Change_reaches_all_nodes_once_and_survives_a_stop_of_all()
+    public async Task Change_is_applied_once_on_every_node_and_survives_a_stop_of_the_whole_cluster()
     {
         var ownFile = File.ReadAllText(H1.OwnFile);
 
@@ -45,7 +45,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Node_that_has_not_opted_in_stops_the_change_everywhere()
+    public async Task Apply_changes_no_node_if_it_is_disabled_on_one_node()
     {
         H3.WriteOwnFile("ha.admin.apply.enabled = off");
         await H3.RestartAsync();
@@ -61,7 +61,7 @@ public sealed class RolloutTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Backend_lost_on_the_second_node_rolls_back_both_and_spares_the_third(bool isDown)
+    public async Task Backend_failure_on_the_second_node_rolls_back_the_first_two_and_leaves_the_third_unchanged(bool isDown)
     {
         await _cluster.ApplyAsync(2);
         var lost = isDown ? ServiceState.Down : ServiceState.Undecided;
@@ -74,7 +74,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Watch_lasts_until_a_slow_check_has_run()
+    public async Task Rollout_waits_for_a_health_check_with_a_long_interval_and_rolls_back_if_it_fails()
     {
         _cluster.StateOf = _ => _cluster.Clock.GetElapsedTime(0) > TimeSpan.FromSeconds(19) ? ServiceState.Down : ServiceState.Served;
 
@@ -92,7 +92,7 @@ public sealed class RolloutTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    public async Task Node_that_dies_before_any_request_leaves_all_nodes_on_one_revision(int victim)
+    public async Task Node_crash_at_any_step_of_a_rollout_leaves_all_nodes_on_the_same_revision(int victim)
     {
         HashSet<int> outcomes = [];
         for (var step = 1; ; step++)
@@ -170,7 +170,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Minority_and_outdated_revision_are_refused()
+    public async Task Apply_is_rejected_without_a_majority_or_if_the_expected_revision_does_not_match()
     {
         await Assert.ThrowsAsync<RevisionException>(() => _cluster.ApplyAsync(2, options: _cluster.Options with { IfRevision = 7 }));
         _cluster.Nodes[1].IsUp = H3.IsUp = false;
@@ -178,7 +178,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Removal_of_a_frontend_needs_consent()
+    public async Task Removing_a_frontend_requires_the_allow_removal_switch()
     {
         const string removal = "ha.frontends.www = null";
         Assert.Contains("-allow-removal", (await _cluster.ApplyAsync(2, removal)).Text);
@@ -216,7 +216,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_and_apply_name_a_stopped_seed_and_succeed()
+    public async Task Reload_and_apply_succeed_and_list_the_stopped_seed_nodes()
     {
         _cluster.StoppedSeeds = ["10.77.0.14:4053"];
 
@@ -228,7 +228,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Apply_notes_dropped_rules()
+    public async Task Apply_warns_if_a_later_assignment_drops_rules()
     {
         Assert.True((await _cluster.ApplyAsync(2, "ha.frontends.www.rules = [deny]\nha.frontends.www.rules = [allow]")).Ok);
 

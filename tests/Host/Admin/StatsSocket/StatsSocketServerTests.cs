@@ -14,7 +14,7 @@ public sealed class StatsSocketServerTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void Every_line_that_was_sent_runs()
+    public void Multiple_commands_on_one_connection_are_executed_until_quit()
     {
         Assert.Equal("admin\n\n# name\napp\n\n", _node.Send("show cli level\nshow backend"));
         Assert.Equal("\n> admin\n\n> # name\napp\n\n> ", _node.Send("prompt\nshow cli level\nshow backend\nquit"));

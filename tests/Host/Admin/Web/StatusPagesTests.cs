@@ -67,7 +67,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Alias_shows_the_tables_or_the_csv()
+    public async Task Configured_stats_uri_alias_serves_the_html_tables_and_the_csv()
     {
         await using var pages = new StatusPages(AnyPort with { Aliases = ["/lb?stats"] }, "h1") { Console = Console() };
 
@@ -128,7 +128,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_an_endpoint_nothing_listens()
+    public async Task Status_pages_do_not_listen_if_no_endpoint_is_configured()
     {
         await using var none = new StatusPages(null, "h1");
         Assert.Null(none.Address);
@@ -156,7 +156,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Wrong_logins_are_counted_and_make_the_next_ones_slow()
+    public async Task Failed_logins_are_counted_and_delay_further_attempts()
     {
         var tally = new EventTally();
         await using var pages = new StatusPages(AnyPort with { Logins = ["admin:right"] }, "h1", tally);
@@ -181,7 +181,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("LocalHost:80", HttpStatusCode.OK)]
     [InlineData("h1", HttpStatusCode.OK)]
     [InlineData("status.example:9000", HttpStatusCode.OK)]
-    public async Task Pages_without_logins_need_a_known_name_in_a_browser(string host, HttpStatusCode expected)
+    public async Task Pages_without_a_login_reject_browser_requests_with_an_unknown_host_header(string host, HttpStatusCode expected)
     {
         await using var pages = new StatusPages(AnyPort with { Hosts = ["status.example"] }, "h1");
         pages.Console = Console();
@@ -207,7 +207,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData(HttpStatusCode.Forbidden, "status.example", "Sec-Fetch-Mode: cors", "Sec-Fetch-Site: same-origin")]
     [InlineData(HttpStatusCode.Forbidden, "status.example", "Origin: http://lb.example")]
     [InlineData(HttpStatusCode.OK, "*", "Accept-Language: en")]
-    public async Task Unknown_name_is_refused_only_to_browsers(HttpStatusCode expected, string allowed, params string[] headers)
+    public async Task Unknown_host_header_is_rejected_only_for_browsers(HttpStatusCode expected, string allowed, params string[] headers)
     {
         await using var pages = new StatusPages(AnyPort with { Hosts = [allowed] }, "h1");
         pages.Console = Console();

@@ -56,7 +56,7 @@ public sealed class InitCommandTests : CommandTest
     }
 
     [Fact]
-    public void Access_log_and_page_are_turned_on()
+    public void Generated_configuration_enables_the_access_log_and_the_status_page()
     {
         Init(Service);
         var settings = TestConfig.File(PathOf("node.conf")).Settings!;

@@ -13,7 +13,7 @@ public sealed class ProxyConfigTemplateTests
     private static readonly ServiceSwitches Switches = new() { From = [":80"], To = ["10.77.0.21:8080", "[2001:db8:77::22]:8080"] };
 
     [Fact]
-    public void Switches_become_a_frontend_with_checked_servers_and_a_page()
+    public void Switches_generate_a_frontend_a_backend_with_health_checks_and_a_status_page()
     {
         var settings = Good(Switches with { Mode = "http", Health = "/health" });
         var frontend = Assert.Single(settings.Services.Frontends);
@@ -30,14 +30,14 @@ public sealed class ProxyConfigTemplateTests
     [InlineData("10.77.0.100/24", "eth0", 100)]
     [InlineData("192.168.5.7/24", "eth1", 7)]
     [InlineData("2001:db8:77::1:5/64", "eth0", 5)]
-    public void Virtual_address_goes_to_the_interface_of_its_network(string address, string link, int id)
+    public void Vip_is_assigned_to_the_interface_in_its_subnet(string address, string link, int id)
     {
         var vip = Assert.Single(Good(Switches with { Vips = [address] }).Services.Vips);
         Assert.Equal((link, id, address), (vip.Interface, vip.Id, $"{Assert.Single(vip.Addresses)}"));
     }
 
     [Fact]
-    public void Error_names_the_switch_that_it_comes_from()
+    public void Error_names_the_switch_that_caused_it()
     {
         var errors = Read(Switches with { From = ["80"], To = ["10.77.0.21"], Vips = ["10.9.0.1/24"], Mode = "udp" }).Errors;
         Assert.Equal(

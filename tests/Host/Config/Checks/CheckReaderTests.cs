@@ -128,7 +128,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Body_tests_are_read()
+    public void Expect_body_patterns_are_parsed()
     {
         var http = Assert.IsType<HttpProbeSettings>(Good("type = http, expect-body = [\"string a.\", \"! rstring b.\"]"));
 
@@ -136,14 +136,14 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Defaults_may_hold_keys_of_any_type()
+    public void Check_defaults_accept_keys_of_any_check_type()
     {
         TestConfig.ReadValid(
             $"{TestConfig.Node}{TestConfig.App}ha.check-defaults {{ uri = \"/alive\", helo = lb1 }}\nha.backends.app.check {{ }}");
     }
 
     [Fact]
-    public void Schedule_and_observation_are_read()
+    public void Check_scheduling_and_observe_settings_are_parsed()
     {
         var check = TestConfig.ReadValid(TestConfig.Node + TestConfig.App
             + "ha.backends.app.check { start-delay = 1s, spread-checks = 5, probed-by = 2, observe = layer4, error-limit = 3, "
@@ -154,7 +154,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Health_of_a_server_is_read()
+    public void Slowstart_agent_track_and_notify_settings_are_parsed()
     {
         var backends = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app { check { }, notify-up = ["/bin/up", "a b"], notify-down = "/bin/down", notify-timeout = 3s }
@@ -174,7 +174,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Accepts_a_server_that_tracks_one_that_tracks_another()
+    public void Accepts_a_chain_of_tracking_servers()
     {
         var backends = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app.check { }

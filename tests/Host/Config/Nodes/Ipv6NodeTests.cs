@@ -11,7 +11,7 @@ public sealed class Ipv6NodeTests
     private const string Node = "ha.node { interface = eth0, address = \"2001:db8:77::11\" }\n";
 
     [Fact]
-    public void Seeds_have_the_spelling_of_cluster_addresses()
+    public void Ipv6_seed_address_is_normalized_to_canonical_form()
     {
         var settings = TestConfig.ReadValid(Node + "ha.cluster.seeds = [\"[2001:DB8:77:0::12]:4053\"]");
         Assert.Equal("[2001:db8:77::12]:4053", Assert.Single(settings.Services.Seeds));

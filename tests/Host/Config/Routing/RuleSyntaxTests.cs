@@ -41,7 +41,7 @@ public sealed class RuleSyntaxTests
     [InlineData("basic-auth /nowhere", "/nowhere: must be a readable file")]
     [InlineData("set-var u %[auth_user]", "cannot be stored in a variable")]
     [InlineData("forward-auth nowhere /a", "backend")]
-    public void Error_names_the_word_and_the_remedy(string rule, string message) =>
+    public void Unknown_keyword_error_suggests_the_closest_valid_keyword(string rule, string message) =>
         Assert.Contains(message, TestConfig.ReadSingleError(Site + $"ha.frontends.www.rules = [\"{rule}\"]").Rule);
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class RuleSyntaxTests
     [InlineData("ha.frontends.www.rules = [\"basic-auth staff\"]\nha.frontends.www.rules = [\"basic-auth staff\", deny]")]
     [InlineData("ha.frontends.www.rules = [\"basic-auth staff realm \"${ha.node.name}]")]
     [InlineData("ha.frontends.www.rules = [\n# \"basic-auth staff\"\ndeny]\nha.frontends.www.rules = [allow]")]
-    public void Rules_may_be_set_again_if_no_authentication_is_lost(string text) => TestConfig.ReadValid(Site + text);
+    public void Rule_list_may_be_reassigned_if_no_authentication_rule_is_dropped(string text) => TestConfig.ReadValid(Site + text);
 
     [Theory]
     [InlineData("rules", "[deny]", "= [allow]", true)]
@@ -88,7 +88,7 @@ public sealed class RuleSyntaxTests
     [InlineData("rules", "[deny]", "+= allow", false)]
     [InlineData("rules", "[deny]", "= [allow, deny]", false)]
     [InlineData("rules", "[deny]", "= [allow] ${ha.frontends.www.rules}", false)]
-    public void Dropping_another_rule_is_a_warning(string key, string first, string second, bool warns)
+    public void Reassignment_that_drops_a_non_authentication_rule_produces_a_warning(string key, string first, string second, bool warns)
     {
         var result = TestConfig.Text(Site + $"ha.frontends.www.{key} = {first}\nha.frontends.www.{key} {second}");
 
@@ -119,7 +119,7 @@ public sealed class RuleSyntaxTests
     [InlineData("rules[0]", "allow if {cookie(pin) 4711}", "allow if {cookie(pin) (hidden)")]
     [InlineData("limits.a.if", "!{ url_param(pin),lower 4711 }", "!{ url_param(pin),lower (hidden) }")]
     [InlineData("rules[0]", "basic-auth /etc/htpasswd if admin", "basic-auth /etc/htpasswd if admin")]
-    public void Only_the_secrets_of_inline_conditions_are_hidden(string key, string value, string shown) =>
+    public void Only_secret_values_are_redacted_in_inline_conditions(string key, string value, string shown) =>
         Assert.Equal(shown, Secrets.Redact($"ha.frontends.www.{key}", value));
 
     [Theory]

@@ -24,6 +24,6 @@ public sealed class MissingBraceHintTests
             "; the '}' at .*node.conf:4 has no matching '{'$", TestConfig.ReadSingleError("ha {\n  node { name = h1 }\n}\n}\n").Rule);
 
     [Fact]
-    public void Odd_indentation_is_not_blamed_for_another_mistake() =>
+    public void Unrelated_syntax_error_gets_no_indentation_hint() =>
         Assert.DoesNotContain("indented", TestConfig.ReadSingleError("ha {\n  node {\nname = [h1\n    }\n}\n").Rule);
 }

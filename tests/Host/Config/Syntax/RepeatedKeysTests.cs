@@ -29,7 +29,7 @@ public sealed class RepeatedKeysTests
     [InlineData("ha.vips { " + Web + " }\nha.vips.web { accept = false }")]
     [InlineData("ha.vips { " + Web + " }\nha.vips.web.id = 52")]
     [InlineData("ha { node { weight = 5 } }\nha { node { weight = 6 } }")]
-    public void Accepts_values_that_add_to_earlier_ones(string text) => TestConfig.ReadValid(TestConfig.Node + text);
+    public void Accepts_a_repeated_key_that_extends_its_earlier_value(string text) => TestConfig.ReadValid(TestConfig.Node + text);
 
     [Fact]
     public void Accepts_a_key_that_overrides_another_file()

@@ -36,7 +36,7 @@ public sealed class AcmeReaderTests
         TestConfig.ReadSingleError(Text("names = a.test") + "ha.cluster.seeds = [\"10.77.0.11:4053\", \"10.77.0.12:4053\"]").Rule);
 
     [Fact]
-    public void Other_port_needs_an_explicit_challenge()
+    public void Frontend_on_a_nonstandard_port_requires_an_explicit_challenge_type()
     {
         Assert.Equal($"{Block}.challenge", TestConfig.ReadSingleError(Text("names = a.test", port: 8443)).Path);
         TestConfig.ReadValid(Text("names = a.test, challenge = tls-alpn-01", port: 8443));

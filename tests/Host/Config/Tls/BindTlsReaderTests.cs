@@ -134,7 +134,7 @@ public sealed class BindTlsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Entry_of_client_auth_inherits_the_files_and_requires_a_certificate()
+    public void Per_name_client_auth_inherits_ca_and_crl_and_requires_a_certificate()
     {
         var crl = _ca.Revoke();
         var tls = Good($$"""

@@ -5,7 +5,7 @@ namespace HaActors.Host.Tests.Config.Traffic;
 public sealed class DiscoveryReaderTests
 {
     [Fact]
-    public void Backend_with_a_source_needs_no_servers_and_has_its_own_defaults()
+    public void Backend_with_srv_discovery_needs_no_servers_and_applies_its_server_defaults()
     {
         var backend = TestConfig.ReadValid(TestConfig.Node + """
             ha.server-defaults { weight = 5, maxconn = 1 }

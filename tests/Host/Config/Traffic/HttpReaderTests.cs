@@ -9,7 +9,7 @@ public sealed class HttpReaderTests
     public void Tcp_frontend_has_no_http_settings() => Assert.Null(Read("mode = tcp"));
 
     [Fact]
-    public void Defaults_of_mode_http_are_those_of_the_settings()
+    public void Http_defaults_in_the_configuration_match_the_defaults_in_code()
     {
         var http = Read("mode = http")!;
         Assert.Equal(new HttpSettings { Rules = http.Rules, ResponseRules = http.ResponseRules, ErrorFiles = http.ErrorFiles }, http);
@@ -64,7 +64,7 @@ public sealed class HttpReaderTests
             "ha.backends.app.rules", TestConfig.ReadSingleError(Frontend($"mode = {mode}") + $"\nha.backends.app {{ {keys} }}").Path);
 
     [Fact]
-    public void Captured_headers_have_a_length()
+    public void Header_capture_length_is_configurable_and_defaults_to_64()
     {
         var http =
             Read("mode = http, capture-request-headers = [Host, \"User-Agent 100\"], capture-response-headers = [\"Location 256\"]")!;
@@ -240,7 +240,7 @@ public sealed class HttpReaderTests
     }
 
     [Fact]
-    public void Monitor_is_read()
+    public void Monitor_uri_and_monitor_fail_are_parsed()
     {
         var http = Read("mode = http, monitor-uri = \"/alive\", monitor-fail = dead, acls { dead = \"nbsrv(app) lt 2\" }")!;
         Assert.Equal("/alive", http.MonitorUri);

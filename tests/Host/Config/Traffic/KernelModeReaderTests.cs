@@ -18,7 +18,7 @@ public sealed class KernelModeReaderTests
     }
 
     [Fact]
-    public void Defaults_of_other_frontends_and_backends_do_not_matter()
+    public void Proxy_only_settings_in_defaults_blocks_are_accepted_in_kernel_mode()
     {
         var settings = TestConfig.ReadValid(Start + """
             ha.frontend-defaults { timeout-client = 5m, maxconn = 100, log = false, forwarded-for = true }
@@ -71,7 +71,7 @@ public sealed class KernelModeReaderTests
     }
 
     [Fact]
-    public void Backend_may_serve_the_proxy_as_well()
+    public void Backend_can_be_shared_by_a_kernel_mode_frontend_and_a_proxy_frontend()
     {
         var settings = TestConfig.ReadValid(Start + """
             ha.backends.app { timeout-server = 5m, retries = 1 }

@@ -301,7 +301,7 @@ public sealed class HaConfigValidatorTests
     }
 
     [Fact]
-    public void Accepts_a_cookie_of_the_defaults_for_backends_of_mode_tcp() =>
+    public void Accepts_a_cookie_in_backend_defaults_when_a_backend_uses_mode_tcp() =>
         TestConfig.ReadValid(Two + "ha.backend-defaults.cookie.name = SRV\nha.frontends.a { bind = \"*:80\", backend = app }");
 
     [Theory]

@@ -14,7 +14,7 @@ public sealed class ProviderReaderTests
     [InlineData(Dedicated, "192.0.2.11", true)]
     [InlineData(Programs, "h1", false)]
     [InlineData(Programs + "ha.provider-defaults.program.switch-time = 10s", "h1", true)]
-    public void Each_type_has_its_own_defaults_and_equals_itself_after_a_reload(string text, string server, bool isSlow)
+    public void Provider_gets_the_defaults_of_its_type_and_compares_equal_after_a_reload(string text, string server, bool isSlow)
     {
         var vip = TestConfig.ReadValid(text).Services.Vips[0];
         Assert.Equal((server, isSlow), (vip.Provider!.Server, vip.IsSlowToMove));
@@ -47,7 +47,7 @@ public sealed class ProviderReaderTests
         Assert.Equal("ha.vips.web.provider", TestConfig.ReadSingleError(Cloud + line).Path);
 
     [Fact]
-    public void Check_warns_if_routine_queries_exceed_their_share_of_the_calls()
+    public void Config_check_warns_if_calls_per_hour_is_too_low_for_routine_polling()
     {
         const string text = Programs + "ha.node.shutdown-timeout = 30s\nha.providers.p.calls-per-hour = ";
         Assert.Empty(ProviderWarnings.Find(TestConfig.ReadValid(text + "240")));
@@ -55,7 +55,7 @@ public sealed class ProviderReaderTests
     }
 
     [Fact]
-    public void Check_warns_of_a_short_shutdown_a_missing_token_and_plain_HTTP() => Assert.Collection(
+    public void Config_check_warns_of_a_short_shutdown_timeout_a_missing_token_and_plain_HTTP() => Assert.Collection(
         ProviderWarnings.Find(TestConfig.ReadValid(Dedicated + "ha.providers.p.url = \"http://api.invalid\"")),
         warning => Assert.Contains("shutdown-timeout", warning),
         warning => Assert.Contains("does not exist", warning),

@@ -45,7 +45,7 @@ public sealed class VipReaderTests
     }
 
     [Fact]
-    public void Placement_is_read_with_its_ranges()
+    public void Placement_settings_are_parsed_and_have_defaults()
     {
         Assert.Equal(new PlacementSettings(), TestConfig.ReadValid(TestConfig.Node).Services.Placement);
         var placement = TestConfig.ReadValid(TestConfig.Node + """
@@ -78,7 +78,7 @@ public sealed class VipReaderTests
                 : default);
 
     [Fact]
-    public void Apart_group_is_read()
+    public void Anti_affinity_group_is_parsed()
     {
         var vips = TestConfig.ReadValid(TestConfig.Node + """
             ha.vips { a { id = 1, addresses = ["10.77.0.101/24"], apart = dns }, b { id = 2, addresses = ["10.77.0.102/24"] } }
@@ -87,7 +87,7 @@ public sealed class VipReaderTests
     }
 
     [Fact]
-    public void Together_group_shares_the_constraints_of_its_members()
+    public void Vips_of_a_sync_group_share_their_placement_constraints()
     {
         var vips = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.track.up { type = interface, interface = eth1 }
@@ -106,7 +106,7 @@ public sealed class VipReaderTests
     }
 
     [Fact]
-    public void Apart_group_name_must_not_contain_spaces()
+    public void Anti_affinity_group_name_must_not_contain_spaces()
     {
         var error = TestConfig.ReadSingleError(
             TestConfig.Node + """ha.vips.a { id = 1, addresses = ["10.77.0.101/24"], apart = "name servers" }""");
@@ -142,7 +142,7 @@ public sealed class VipReaderTests
     [InlineData("vrrp3", "auto", 1000)]
     [InlineData("vrrp3", "50ms", 0)]
     [InlineData("vrrp2", "auto", 0)]
-    public void Only_the_auto_vrrp3_interval_can_be_throttled(string protocol, string interval, int throttledMs) =>
+    public void Adverts_can_be_slowed_only_with_vrrp3_and_advert_interval_auto(string protocol, string interval, int throttledMs) =>
         Assert.Equal(throttledMs, TestConfig.ReadValid(
             $"{TestConfig.Node}ha.vips.a {{ id = 1, addresses = [\"10.77.0.101/24\"], protocol = {protocol}, "
             + $"advert-interval = {interval} }}")

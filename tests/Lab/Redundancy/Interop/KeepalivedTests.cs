@@ -113,7 +113,7 @@ public sealed class KeepalivedVrrp2UnicastTests() : KeepalivedTests(VrrpVariant.
 public sealed class KeepalivedVrrp2Tests() : KeepalivedTests(VrrpVariant.Vrrp2)
 {
     [SkippableFact]
-    public void Keepalived_with_another_password_is_counted_and_ignored()
+    public void Adverts_from_keepalived_with_another_password_are_counted_and_ignored()
     {
         using var hosts = Hosts();
         using var keepalived = Keepalived.On("b", 200, VrrpVariant.Vrrp2, "live");

@@ -71,7 +71,7 @@ public sealed class UcarpTests
     }
 
     [SkippableFact]
-    public void Ucarp_with_another_password_is_counted_and_ignored()
+    public void Adverts_from_ucarp_with_another_password_are_counted_and_ignored()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(100, CarpSettings());

@@ -36,7 +36,8 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Rules_change_both_heads_and_deny_only_their_request(Protocol protocol, bool isServerHttp2)
+    public async Task Rules_modify_request_and_response_headers_and_deny_affects_only_the_matching_request(
+        Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load("""
             acls { bad = "hdr(X-Bad)", get = "method GET POST" }
@@ -74,7 +75,7 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Retry_takes_the_whole_request_to_another_server(Protocol protocol, bool isServerHttp2)
+    public async Task Retry_sends_the_whole_request_to_another_server(Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load(
             backend: $"balance = first, servers {{ s1 {{ address = \"{TestPorts.NextEndpoint()}\", maxconn = 9 }}, s2.maxconn = 9 }}");
@@ -86,7 +87,7 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Request_limit_counts_each_call_once_and_spares_open_ones(Protocol protocol, bool isServerHttp2)
+    public async Task Request_rate_limit_counts_each_request_once_and_does_not_affect_open_streams(Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load("""limits.calls { over = "src http-req-rate 2/1h", then = "deny 429" }""");
         using var client = proxy.Client(protocol);
@@ -100,7 +101,7 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Byte_limit_counts_what_a_call_received(Protocol protocol, bool isServerHttp2)
+    public async Task Bytes_out_rate_limit_rejects_a_client_after_a_large_response(Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load("""limits.bytes { over = "src bytes-out-rate 150000/1h", then = "deny 429" }""");
         using var client = proxy.Client(protocol);
@@ -117,7 +118,7 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Open_call_holds_a_server_slot_and_passes_it_to_the_queue(Protocol protocol, bool isServerHttp2)
+    public async Task Queued_request_is_served_when_the_open_request_frees_its_server_slot(Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load(backend: "timeout-queue = 1m, servers { s1.maxconn = 1, s2.weight = 0 }");
         using var client = proxy.Client(protocol);
@@ -131,7 +132,7 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Reload_applies_to_the_next_call_and_spares_open_ones(Protocol protocol, bool isServerHttp2)
+    public async Task Reload_applies_to_new_requests_and_does_not_affect_open_streams(Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load("compression.algo = [gzip]", "servers.s2 = null");
         using var client = proxy.Client(protocol);

@@ -16,7 +16,7 @@ public sealed class PrometheusTextTests
     [InlineData(1e19, "1E+19")]
     [InlineData(double.MinValue, "-1.7976931348623157E+308")]
     [InlineData(double.NaN, "NaN")]
-    public void Value_is_written_without_loss(double value, string text) =>
+    public void Sample_value_is_written_without_loss_of_precision(double value, string text) =>
         Assert.Equal($"{Header}m {text}\n", new PrometheusText().Gauge("m", "Help.", [new Sample(value)]).ToString());
 
     [Fact]

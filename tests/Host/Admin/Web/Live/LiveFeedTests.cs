@@ -29,7 +29,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Viewer_gets_everything_and_then_only_what_changes()
+    public async Task Viewer_gets_a_full_snapshot_and_then_only_changes()
     {
         await using var viewer = _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator();
         var (name, whole) = await NextAsync(viewer);
@@ -62,7 +62,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Slow_viewer_gets_everything_again()
+    public async Task Viewer_that_misses_updates_gets_a_full_snapshot_again()
     {
         await using var quick = _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator();
         await using var slow = _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator();
@@ -97,7 +97,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Viewers_beyond_the_limit_get_nothing()
+    public async Task Stream_ends_immediately_for_a_viewer_beyond_the_limit()
     {
         var viewers = Enumerable.Range(0, LiveFeed.MaxViewers).Select(_ => _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator()).ToList();
         foreach (var viewer in viewers)

@@ -22,7 +22,7 @@ public sealed class LiveTableTests
             Written([First with { State = "", Count = 0 }, new Row("b", "up", 1)], [First, new Row("b", "up", 1)]));
 
     [Fact]
-    public void Rows_that_are_gone_are_named() =>
+    public void Update_lists_the_keys_of_removed_rows() =>
         Assert.Equal("""{"rows":{"set":{},"gone":["b"]}}""", Written([First], [First, new Row("b", "up", 1)]));
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed partial class PageFileTests
     private const int MaxBytes = 100_000;
 
     [Fact]
-    public void Page_is_small() => Assert.InRange(PageFiles.Size, 1000, MaxBytes);
+    public void Page_files_stay_within_the_size_limit() => Assert.InRange(PageFiles.Size, 1000, MaxBytes);
 
     [Fact]
     public async Task Every_file_that_the_page_names_is_served_by_the_node()
