@@ -52,7 +52,7 @@ internal sealed class HaActorsRouter : Router
     /// <summary>Pins the address to a host with an operator command.</summary>
     public void Move(string host) => Command("vip", "move", "-vip", "web", "-node", host);
 
-    /// <summary>Without a pin, the planner leaves the address where it is as long as the distribution is even.</summary>
+    /// <summary>Pins the address, because otherwise the planner leaves it where it is as long as the distribution is even.</summary>
     public override void Prefer(string host) => Move(host);
 
     public void Drain(string host) => Command("node", "drain", "-node", host);

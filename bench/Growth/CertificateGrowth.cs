@@ -12,7 +12,8 @@ internal static class CertificateGrowth
 {
     private const int Handshakes = 50;
 
-    // A node examines the files twice, two seconds apart, after each start and reload. That work belongs to the start or reload.
+    // A node examines the certificate files twice, two seconds apart, after each start and reload. The benchmark waits this long so that
+    // this work is counted as part of the start or reload.
     private static readonly TimeSpan WatcherTime = TimeSpan.FromSeconds(6);
 
     public static void Measure(string programs)
@@ -79,7 +80,7 @@ internal static class CertificateGrowth
         {
             TargetHost = name,
             AllowTlsResume = false,
-            // The certificates are self-signed. An empty trust store spares the client a search of the system's.
+            // The certificates are self-signed. With an empty trust store, the client does not search the system's trust store.
             CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck },
             RemoteCertificateValidationCallback = (_, _, _, errors) => errors == SslPolicyErrors.RemoteCertificateChainErrors,
         });

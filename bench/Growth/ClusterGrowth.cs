@@ -17,7 +17,7 @@ internal static class ClusterGrowth
         try
         {
             LabNetwork.Create(all.ToDictionary(node => node.Name, node => $"{node.Address}/24"));
-            // Otherwise each cluster would receive the other's adverts.
+            // Put the two clusters on separate switches, or each would receive the other's adverts.
             LabNetwork.Split(usual.Select(node => node.Name), apart: true);
             Start(usual, "10.77.1");
             Start(large, "10.77.2");

@@ -30,7 +30,8 @@ internal static class ServerGrowth
 
     private static bool IsComplete(string metrics, SizedNode node) => metrics.AsSpan().Count("state=\"L4OK\"") == node.Size;
 
-    // After the first check of each server, the long interval keeps checks out of the measurement.
+    // The site's configuration. Its check interval is so long that no check runs during the measurement, after the first check of each
+    // server.
     private static IEnumerable<string> Site(int backends) =>
     [
         $"ha.frontends.www.rules = [{string.Join(", ", Enumerable.Range(1, backends).Select(Rule))}]",

@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace HaActors.Bench.Health;
 
 /// <summary>
-/// Simulates ten thousand servers with one socket, each on its own loopback address and the same port. Accepted connections do not count
-/// the checks: a checker that withholds the final ACK resets the connection before it is established.
+/// Simulates ten thousand servers with one socket, each on its own loopback address and the same port. The checks cannot be counted by
+/// accepting connections: a checker that withholds the final ACK resets the connection before it is established.
 /// </summary>
 internal sealed class CheckedServers : IDisposable
 {
@@ -50,7 +50,7 @@ internal sealed class CheckedServers : IDisposable
             }
             catch (SocketException)
             {
-                // Disposed, or the checker was gone before it was accepted.
+                // The listener was disposed, or the checker reset the connection before it was accepted.
             }
         }
     }

@@ -100,7 +100,7 @@ internal sealed class SynCapture : IDisposable
         }
         catch (Exception error) when (error is EndOfStreamException or IOException or ObjectDisposedException)
         {
-            // Stopped.
+            // The capture was stopped.
         }
     }
 

@@ -33,7 +33,7 @@ internal sealed class OwnerCost
         var rounds = Enumerable.Range(0, Rounds).Select(_ => (Handed: cost.Load(others), Served: cost.Load(own))).ToList();
 
         double[] forwarded = [.. rounds.Select(round => round.Handed.Kernel / round.Handed.Requests)];
-        // The process does no work for forwarded requests, so its CPU time in that run is the baseline.
+        // The node's process does no work for forwarded requests, so its CPU time in the forwarding run is its idle cost and is subtracted.
         double[] served =
             [.. rounds.Select(round => (round.Served.Kernel + round.Served.Process - round.Handed.Process) / round.Served.Requests)];
         double[] ratios = [.. forwarded.Zip(served, (one, other) => one / other).Order()];

@@ -4,8 +4,8 @@ using HaActors.Lab.Network;
 namespace HaActors.Bench.Pool;
 
 /// <summary>
-/// Makes the kernel receive one host's packets on dedicated threads, whose CPU time it counts in nanoseconds. Otherwise the sender is
-/// charged for a packet's path through the other hosts, and that cannot be separated from its own work.
+/// Moves the kernel's receive processing for one host to dedicated threads, whose CPU time can be read in nanoseconds. Otherwise the kernel
+/// charges the sender for a packet's whole path through the other hosts, and that time cannot be separated from the sender's own work.
 /// </summary>
 internal sealed class PacketThread
 {

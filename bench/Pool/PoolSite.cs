@@ -17,7 +17,7 @@ internal sealed partial class PoolSite : IDisposable
     private const string Client = "client";
     private const string ServerHost = "server";
 
-    // Enough that a node has work from the start of a quota period until it is throttled again.
+    // Enough connections to keep a node busy from the start of a CPU quota period until it is throttled again.
     private const int Connections = 128;
 
     public static readonly IPEndPoint Server = IPEndPoint.Parse("10.77.0.3:8000");

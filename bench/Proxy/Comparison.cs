@@ -10,7 +10,7 @@ internal sealed record Comparison(Scenario Scenario, int FixedRate, Dictionary<s
     public double? Median(string contender, Func<Run, double> value) =>
         Runs.TryGetValue(contender, out var runs) ? ProxyReport.Median(runs.Select(value)) : null;
 
-    /// <summary>The one of HAProxy and nginx with the lower median.</summary>
+    /// <summary>The name of HAProxy or nginx, whichever has the lower median.</summary>
     public string BetterPeer(Func<Run, double> value) =>
         Median(Contender.NginxName, value) < Median(Contender.HaProxyName, value) ? Contender.NginxName : Contender.HaProxyName;
 

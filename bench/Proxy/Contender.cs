@@ -15,7 +15,7 @@ internal sealed class Contender : IDisposable
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
-    // Below the ephemeral ports. Each contender takes the next hundred.
+    // The first port of the next proxy under test. Each proxy gets 100 ports, all below the ephemeral range.
     private static int _nextPort = 10_000;
 
     private readonly Process _process;
@@ -77,7 +77,10 @@ internal sealed class Contender : IDisposable
         return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
     }
 
-    /// <summary>Starts to measure CPU time. The result returns the time since then: of all threads, and of the JIT compiler's.</summary>
+    /// <summary>
+    /// Starts measuring CPU time. The returned function gives the CPU time used since then, by all threads and by the JIT compiler's
+    /// thread.
+    /// </summary>
     public Func<(TimeSpan All, TimeSpan Compiler)> StartCpuClock()
     {
         var before = Threads().ToDictionary(thread => thread.Folder, thread => thread.Cpu);

@@ -8,7 +8,7 @@ namespace HaActors.Bench.Proxy;
 /// <param name="cores">The number of HAProxy's threads. nginx always has one process.</param>
 internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int cores)
 {
-    // A request count per ten seconds that no load reaches.
+    // A rate limit, in requests per ten seconds, that is too high for any benchmark to reach.
     private const int UnreachableLimit = 1_000_000_000;
 
     public string HaActors => $$"""
@@ -126,8 +126,9 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
         """;
 
     /// <summary>
-    /// Without temporary files or limits on reuse, with large buffers and a buffered log. Free nginx selects a server by the hash of the
-    /// cookie. The limited frontend is missing, because its limits work differently.
+    /// The nginx configuration: no temporary files, no limits on connection reuse, large buffers and a buffered log. The free edition has
+    /// no sticky cookies, so it selects a server by the hash of the cookie. The rate-limited frontend is omitted, because nginx's limits
+    /// work differently.
     /// </summary>
     public string Nginx => $$"""
         load_module {{Workspace.NginxStreamModule}};

@@ -2,7 +2,7 @@ namespace HaActors.Bench.Proxy;
 
 /// <summary>
 /// Measures a node from the moment that it serves, while the runtime recompiles its hot methods. The node has one core, so the compiler
-/// competes with the event loop. The load is the site of the proxy benchmark at a fixed rate.
+/// competes with the event loop. The load is the proxy benchmark's "site" scenario, at a fixed rate.
 /// </summary>
 internal static class FirstMinuteBench
 {

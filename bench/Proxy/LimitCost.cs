@@ -39,7 +39,7 @@ internal sealed record LimitCost(string Contender, IReadOnlyList<double> Unlimit
             ProxyBench.WarmUp(load, scenario, proxy);
         for (var round = 0; round < options.Rounds; round++)
         {
-            // Each goes first in every other round.
+            // Alternate the order of the runs with and without the limit from round to round.
             foreach (var scenario in round % 2 == 0 ? [unlimited, limited] : new[] { limited, unlimited })
                 costs[scenario].Add(load.Saturate(scenario, proxy, options.Seconds).Cost);
         }

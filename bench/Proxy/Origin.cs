@@ -83,7 +83,7 @@ internal sealed class Origin : IDisposable
         }
         catch (SocketException)
         {
-            // Disposed.
+            // The listener was disposed.
         }
     }
 }

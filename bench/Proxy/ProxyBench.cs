@@ -10,7 +10,8 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     // The fixed rate, as a share of the saturated rate of the faster of HAProxy and nginx.
     private const double PartialLoad = 0.3;
 
-    // On one core, the runtime starts to recompile only after 5 s without a call of a new method.
+    // The warm-up ends after the JIT compiler has been idle for this long. On one core, the runtime starts recompiling only after 5 s in
+    // which no new method was called.
     private const int QuietWarmUpSeconds = 6, MaxWarmUpSeconds = 40;
 
     private static readonly TimeSpan MaxCompilerTimeWhenWarm = TimeSpan.FromMilliseconds(10);

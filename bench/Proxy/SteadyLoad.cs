@@ -6,7 +6,10 @@ using HaActors.Net.Proxy.Log;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>Counts garbage collections during a minute of requests. The data plane runs in this process, because actors allocate.</summary>
+/// <summary>
+/// Counts garbage collections during a minute of requests. It runs only the data plane, in this process, because the actors of a full node
+/// would allocate.
+/// </summary>
 internal static class SteadyLoad
 {
     public const string Name = "steady load";

@@ -35,7 +35,8 @@ internal sealed class SiteBench(string programs)
             Reload(site);
             Move(site);
             Idle(site, "idle after planned moves");
-            // Three such nodes compete for the CPUs, so their wait time does not indicate an overloaded machine.
+            // Three nodes of this size always compete for the CPUs, so their CPU wait time is not reported as a sign of an overloaded
+            // machine.
             return _reporter.End(share: default) ? 0 : 1;
         }
         finally

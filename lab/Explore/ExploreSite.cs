@@ -63,7 +63,10 @@ internal sealed class ExploreSite : IDisposable
 
     public HosterApi? Provider { get; }
 
-    /// <summary>How much longer a fault disturbs a site with a provider: the claim delay, the longest back-off and two claims.</summary>
+    /// <summary>
+    /// The extra recovery time after a fault if a hosting provider routes the VIPs: the claim delay, the longest back-off and two API calls
+    /// to move the route.
+    /// </summary>
     public TimeSpan RoutingDelay => TimeSpan.FromSeconds(Provider is null ? 0 : 2.3);
 
     public CommandLedger Ledger { get; } = new();

@@ -66,7 +66,7 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
             output.WriteLine($"round {index + 1}{round}");
             record = runner.Run(round);
             Judge($"round {index + 1}", record, Invariant.All);
-            // The next round would only report the same broken cluster again.
+            // Stop if the cluster has not recovered, because the next round would only report the same failure again.
             if (recovery.Check(record).Any())
                 return;
         }

@@ -4,7 +4,8 @@ using HaActors.Lab.Explore.Faults;
 namespace HaActors.Lab.Explore;
 
 /// <summary>
-/// Fixed schedules for situations that a cluster must survive. Unlike a seed, a name keeps its meaning when the generator changes.
+/// Fixed schedules for situations that a cluster must survive. Unlike the schedules generated from a random seed, they stay the same when
+/// the generator changes.
 /// </summary>
 internal static class NamedSchedules
 {

@@ -8,7 +8,7 @@ internal enum Outcome
 {
     Passed,
 
-    /// <summary>The machine stalled enough to cause every violation that was seen, or to hide one.</summary>
+    /// <summary>The test machine stalled for long enough to have caused every observed violation, or to have hidden one.</summary>
     Inconclusive,
 
     Failed,

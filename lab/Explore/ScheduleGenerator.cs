@@ -70,7 +70,8 @@ internal sealed class ScheduleGenerator
         for (var left = _random.Pick([1, 1, 2, 2, 3]); left > 0; left--)
         {
             var fault = _random.Pick([.. Kinds.SelectMany(kind => Enumerable.Repeat(kind.Create, kind.Weight))])(this);
-            // The cluster removes an unreachable member after 5.5 s: faults end well before that, around it, and well after it.
+            // The cluster removes an unreachable member after 5.5 s. Pick a fault duration well below that time, close to it, or well above
+            // it.
             var (min, max) = _random.Pick([(0.3, 2.0), (4.0, 7.0), (8.0, 14.0)]);
             var step = new Step(fault, _random.Seconds(1, 5), _random.Seconds(min, max));
             if (!steps.Any(other => other.Fault.ConflictsWith(fault)))
@@ -78,7 +79,7 @@ internal sealed class ScheduleGenerator
         }
 
         var end = steps.Max(step => step.Start + step.Duration);
-        // One command per setting and round: of two commands on different sides of a partition, either may win.
+        // Use each setting at most once per round: if two commands ran on different sides of a partition, either could win.
         foreach (var setting in _random.Pick(_settings, _random.Next(0, 3)))
             steps.Add(AnyCommand(setting, _random.Seconds(0, end), steps));
         if (_random.Next(1, 4) == 1)

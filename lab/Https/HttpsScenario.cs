@@ -3,7 +3,9 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Https;
 
-/// <summary>Three nodes that all serve one address share a certificate from Pebble, and renew it through faults.</summary>
+/// <summary>
+/// Three nodes serve one address and share a certificate from Pebble, the ACME test CA. They must renew it despite faults.
+/// </summary>
 internal sealed class HttpsScenario
 {
     public const int Nodes = 3;
@@ -154,7 +156,7 @@ internal sealed class HttpsScenario
 
     private string? SerialOf(IEnumerable<LabNode> nodes)
     {
-        // Handshakes without a pause would take the CPU from a node that is starting.
+        // Pause between attempts, because continuous handshakes would take CPU time from a node that is starting.
         Thread.Sleep(TimeSpan.FromMilliseconds(500));
         return nodes.Select(node => _client.SerialAt(node.Address)).Distinct().ToList() is [var only] ? only : null;
     }

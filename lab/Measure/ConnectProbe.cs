@@ -70,7 +70,7 @@ public sealed class ConnectProbe
             var connected = Attempt(_target, _timeout, _localPort, out var body);
             _connects.Record(start, connected);
             _requests.Record(start, body is not null);
-            // A timeout has already taken as long as a pause.
+            // Skip the pause after a connect timeout, which has already taken at least as long.
             if (connected || Stopwatch.GetElapsedTime(start) < _timeout)
                 Thread.Sleep(_pause);
         }

@@ -40,7 +40,7 @@ public sealed class PageServer : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // Closed.
+            // The server has been disposed.
         }
     }
 

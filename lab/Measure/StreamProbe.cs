@@ -14,7 +14,7 @@ public sealed class StreamProbe
     private static readonly byte[] Request = "GET / HTTP/1.1\r\nHost: lab\r\n\r\n"u8.ToArray();
     private static readonly byte[] Head = "HTTP/1.1 200"u8.ToArray();
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
-    // between checks of the stop flag; also the connect timeout
+    // The time between checks of the stop flag. Also the connect timeout.
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly IPEndPoint _target;

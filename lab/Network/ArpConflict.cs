@@ -17,8 +17,8 @@ public sealed record ArpConflict(
     string Address, (string, string) Hosts, TimeSpan Duration, int LostAdverts, TimeSpan AdvertLossDuration, TimeSpan ExtraDelay)
 {
     /// <summary>
-    /// The longest time in this period in which an external router among the two sent no advert. Anything beyond one interval is a stall,
-    /// during which its kernel replies but it neither defends nor releases the address.
+    /// If one of the two hosts runs a third-party router, the longest time in this period in which it sent no advert. More than one
+    /// interval means that the router stalled: its kernel still replies to ARP, but the router neither defends nor releases the address.
     /// </summary>
     public TimeSpan ExternalRouterSilence { get; init; }
 

@@ -149,8 +149,8 @@ public static class LabNetwork
             .Select(address => address.GetProperty("local").GetString()!)
             .ToHashSet();
 
-        // Tests a field of a link. The caller excludes the other veth interfaces, whose peer is also shown as a "link": with -6, ip
-        // resolves the peer's index as if it were in this namespace.
+        // Tests a field of a link in the JSON output of ip. The caller excludes the other veth interfaces. Their output has a "link" field
+        // too, which can name the wrong interface: with -6, ip resolves the peer's index as if it were in this namespace.
         static bool Is(JsonElement link, string key, string wanted) => link.TryGetProperty(key, out var name) && name.GetString() == wanted;
     }
 

@@ -97,7 +97,9 @@ public sealed class LabNode(string name, string address, string programs, string
             : throw new LabException($"{name}: still running 30 s after SIGTERM; its log: {Log}");
     }
 
-    /// <summary>Like <see cref="Stop"/>, but another version of the program keeps the connections alive.</summary>
+    /// <summary>
+    /// Like <see cref="Stop"/>, but runs the hand-over command of another version of the program, which keeps the connections open.
+    /// </summary>
     /// <param name="programs">The folder of that version.</param>
     public int HandOver(string programs)
     {

@@ -22,8 +22,8 @@ internal enum ApiFault
 }
 
 /// <summary>
-/// A stand-in for the floating IPs of the Hetzner Cloud API. A claim starts an action, which changes a real route after a delay.
-/// Actions may overlap and finish out of order. Servers, addresses and actions are numbered from 1.
+/// A mock of the Hetzner Cloud API for floating IPs. A request to assign an address (a claim) starts an asynchronous action, which changes
+/// a real route after a delay. Actions may overlap and finish out of order. Servers, addresses and actions are numbered from 1.
 /// </summary>
 internal sealed class HosterApi : IDisposable
 {

@@ -129,7 +129,8 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         AwaitUnserved(from, "HTTP 503");
         reporter.Check(from.Pbm("vip", "explain", "-vip", "web").Output.Contains("has not confirmed"), "vip explain names the cause");
         Reload("ha.vips.web.garp-repeat = 4");
-        // Without a provider, a previous owner that has no connections would release the address within this time.
+        // Wait for as long as a previous owner without connections would normally keep the address. With a provider, it must keep the
+        // address longer.
         Thread.Sleep(TimeSpan.FromSeconds(2));
         reporter.Await(MaxWait, "the previous owner still serves", () => site.NextHop == from && LabSite.Fetch(Vip) is not null);
         api.Fault = ApiFault.None;

@@ -14,7 +14,7 @@ internal sealed class RoutedSite : IDisposable
     public const string RouterAddress = "10.77.0.254";
     public const string Vip = "203.0.113.7";
 
-    /// <summary>The timeout for events that must happen eventually. Separate checks test how fast they happen.</summary>
+    /// <summary>A generous timeout for events that must happen eventually. Separate checks test how fast they happen.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
     private readonly PageServer _server;

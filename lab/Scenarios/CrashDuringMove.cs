@@ -22,7 +22,7 @@ internal static class CrashDuringMove
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
         var handoverState = site.HandoverState();
-        // This many crashes within minutes would otherwise mark a node as flapping.
+        // Turn flap detection off, because this many crashes within minutes would mark a node as flapping.
         site.Configure("ha.placement.flap-threshold = 0");
         ThreeNodes.Start(reporter, site);
         reporter.Await(

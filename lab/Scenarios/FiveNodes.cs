@@ -37,7 +37,7 @@ internal static class FiveNodes
         reporter.Step("An address is moved from node to node, and back, with its connections");
         var start = site.Nodes.First(node => node.Name == site.Holders()[site.Addresses[0]]);
         var route = site.Nodes.Where(node => node != start).Take(3).Append(start).ToList();
-        // Every node has exactly its share, so each move also sends one address in the opposite direction.
+        // The addresses are evenly distributed, so each move makes the planner move another address in the opposite direction.
         NoDisruptionCheck.Run(reporter, site, lifetime: null, moves: route.Count * 2, () =>
         {
             foreach (var node in route)

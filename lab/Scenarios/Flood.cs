@@ -25,7 +25,7 @@ internal static class Flood
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        // A busy machine must not appear dead, because moving its addresses would break connections.
+        // Use relaxed timing, so that a busy node does not appear dead. Moving its addresses would break connections.
         site.Configure("""
             ha.vip-defaults.advert-interval = 300ms
             ha.frontends.www.limits { flood { over = "src conn-rate 300/10s", then = "ban 10m" } }

@@ -22,12 +22,13 @@ internal static class Pool
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    // With the default shutdown-timeout a stopping node waits six seconds for its connections, and the clients may be slow.
+    // Well below the six seconds for which a stopping node waits for its connections with the default shutdown-timeout, because the clients
+    // may be slow.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(2);
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        // If nodes used remote servers, a cut cable would also break other nodes' connections.
+        // Each node uses only its local servers. Otherwise cutting one node's cable would also break the connections of other nodes.
         site.Configure($"ha.vip-defaults.spread = connections, ha.backends.app.prefer-local = true\n{LabSite.AddTls()}");
         ThreeNodes.Start(reporter, site);
         AwaitAll(reporter, site);

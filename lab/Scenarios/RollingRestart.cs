@@ -11,7 +11,8 @@ internal static class RollingRestart
 {
     private const int Rounds = 2;
 
-    // With the default shutdown-timeout a stopping node waits six seconds for its connections, and the clients may be slow.
+    // Well below the six seconds for which a stopping node waits for its connections with the default shutdown-timeout, because the clients
+    // may be slow.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);

@@ -68,12 +68,14 @@ internal static class ThreeNodes
         var others = site.Nodes.Where(node => node != lost).ToList();
         reporter.Step($"The cable of {lost.Name} is cut");
         CheckFailover(reporter, site, others, lost, () => LabNetwork.SetCable(lost.Name, plugged: false));
-        // A dead server gets requests until its checks fail, which must not count against the node's return.
+        // The cut-off node's web servers get requests until their checks fail. Wait for that, so that those errors are not blamed on the
+        // node's return.
         reporter.Await(
             StartTimeout,
             $"the servers of {lost.Name} are out of use",
             () => others.All(node => node.Show("lb").Count(row => row["state"] == "down") == ServersPerNode));
-        // A node that returns just as it is downed may take an address under its old plan, which costs an extra move.
+        // Wait for a plan without the lost node. If it returned just as the cluster removed it, it could take an address under its old plan
+        // and cause an extra move.
         reporter.Await(StartTimeout, $"the others plan without {lost.Name}", () => others.All(node => PlansWithout(node, lost)));
 
         reporter.Step($"{lost.Name} is plugged in again");

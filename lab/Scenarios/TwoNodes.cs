@@ -40,7 +40,7 @@ internal static class TwoNodes
             reporter.Require(WaitTimeout, $"{survivor.Name} has every address", () => site.VipsOn(survivor).Count == site.Addresses.Count);
             AssertConnectionsSurvive(reporter, "through every address, opened after the crash", site.Addresses, () =>
             {
-                // Immediately, before the dead node has been downed.
+                // Run the command immediately, before the cluster has removed the dead node.
                 RunCommand(reporter, survivor, "node", "drain", "-node", survivor.Name);
                 RunCommand(reporter, survivor, "node", "undrain", "-node", survivor.Name);
                 reporter.Await(WaitTimeout, $"{survivor.Name} forms a one-node cluster", () => LabSite.IsOneCluster([survivor]));

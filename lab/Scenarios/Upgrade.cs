@@ -5,7 +5,8 @@ namespace HaActors.Lab.Scenarios;
 
 /// <summary>
 /// Upgrades a site from an earlier version node by node, as docs/operations.md describes, and checks that no address, connection or
-/// operator command is lost. Versions with different engines form two clusters meanwhile, which share the addresses by adverts alone.
+/// operator command is lost. If the two versions use different actor engines, they form two clusters during the upgrade, which coordinate
+/// the addresses only by adverts.
 /// </summary>
 internal static class Upgrade
 {

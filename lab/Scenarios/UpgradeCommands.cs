@@ -75,7 +75,9 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
         CheckAllHold();
     }
 
-    /// <summary>While versions are mixed a command may be refused, but only with a message that names this as the reason.</summary>
+    /// <summary>
+    /// While nodes run different versions, a command may be refused, but only with a message that gives the mixed versions as the reason.
+    /// </summary>
     private void Run(LabNode via, Setting setting, string value, params string[] switches)
     {
         var command = $"on {via.Name}: pbm {setting.Command(value)}";

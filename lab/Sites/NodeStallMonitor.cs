@@ -12,8 +12,8 @@ public sealed class NodeStallMonitor(IReadOnlyList<LabNode> nodes)
     private readonly Dictionary<string, long> _stallCounts = [];
 
     /// <summary>
-    /// Returns the worst stall ever reported by any node that has stalled since the last call, because nodes keep only that maximum.
-    /// Returns zero if none has stalled.
+    /// Returns the longest stall among the nodes that have stalled since the last call, or zero if none has. The value may be from an
+    /// earlier stall, because a node reports only its all-time maximum.
     /// </summary>
     public TimeSpan PollWorstStall()
     {

@@ -3,7 +3,8 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Explore.Commands;
 
 /// <summary>
-/// The configuration set by <c>config apply</c>. Each applied file adds a server, and that server's name is the setting's value.
+/// The configuration set by <c>config apply</c>, as a setting that the explorer can change and read. Each applied file adds a server, whose
+/// name serves as the setting's value.
 /// </summary>
 internal sealed record AppliedConfig() : Setting("applied configuration", "none")
 {

@@ -40,8 +40,8 @@ internal sealed class CommandLedger
     }
 
     /// <summary>
-    /// Makes the values that all nodes agree on the expected ones. This resolves unacknowledged commands, and a lost command is reported
-    /// only once.
+    /// Takes the value that all nodes agree on as the expected value of each setting. This settles whether unacknowledged commands took
+    /// effect, and a lost command is reported only once.
     /// </summary>
     public void Settle(IEnumerable<SettingReading> readings)
     {

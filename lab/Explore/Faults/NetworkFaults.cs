@@ -10,7 +10,7 @@ internal abstract record SwitchFault : Fault
     /// <summary>nftables matches for the frames to drop. A port of the switch has the name of its host.</summary>
     protected abstract IEnumerable<string> Matches { get; }
 
-    /// <summary>A table for each fault, so that overlapping faults heal independently.</summary>
+    /// <summary>Each fault has its own nftables table, so that overlapping faults can be removed independently.</summary>
     private string Table => $"bridge f{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(Description)), 0, 8)}";
 
     public override void Inject(ExploreSite site) => LabNetwork.FilterSwitch(

@@ -3,8 +3,8 @@ using HaActors.Lab.Explore.Probes;
 namespace HaActors.Lab.Explore.Invariants;
 
 /// <summary>
-/// A connection is lost only if a fault hit its own node or the owner of its address, which forwards its packets, or if it was opened on a
-/// successor during a short absence of the owner.
+/// Invariant: a connection may be lost in only two cases. A fault hit the node that serves it, or the address's owner, which forwards its
+/// packets. Or the connection was opened on a successor while the owner was briefly absent.
 /// </summary>
 internal sealed class ConnectionsSurvive() : Invariant("connections on undisturbed nodes survive")
 {

@@ -43,5 +43,5 @@ internal abstract class Invariant(string name)
 }
 
 /// <summary>One way in which a round broke an invariant.</summary>
-/// <param name="Margin">The total time of machine stalls that would be enough to cause the violation.</param>
+/// <param name="Margin">The total time for which the test machine would have to stall to explain the violation.</param>
 internal sealed record Violation(string Invariant, DateTime From, DateTime To, TimeSpan Margin, string Evidence);

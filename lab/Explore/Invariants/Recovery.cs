@@ -13,7 +13,10 @@ internal sealed class Recovery() : Invariant("status is good after healing")
     /// </summary>
     private static readonly TimeSpan StableFor = TimeSpan.FromSeconds(3);
 
-    /// <summary>Machine stalls excuse a failure to recover only if they cover at least half of the time after healing.</summary>
+    /// <summary>
+    /// A failure to recover is blamed on the test machine only if that machine stalled for at least half of the time after the faults were
+    /// removed.
+    /// </summary>
     public static TimeSpan Margin(RoundRecord round) => (round.End - round.Healed) / 2;
 
     public static bool HasRecovered(string node, IEnumerable<StatusSample> samples, DateTime healed) =>

@@ -1,6 +1,9 @@
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>While no node is disturbed, an address moves at most twice per step: once for the fault and once for the healing.</summary>
+/// <summary>
+/// Invariant: while no node is impaired by a fault, an address moves at most twice per step: once when the fault is injected and once when
+/// it is removed.
+/// </summary>
 internal sealed class StableOwners() : Invariant("stable owners")
 {
     private const int MaxMovesPerStep = 2;

@@ -15,8 +15,8 @@ internal sealed class ClientProbe(IReadOnlyList<string> addresses)
     private static readonly TimeSpan LongRequestInterval = TimeSpan.FromMilliseconds(400);
 
     /// <summary>
-    /// Each address gets one long connection for each of these lifetimes. After a move the short-lived ones reconnect to the new owner,
-    /// while the others stay on the previous one.
+    /// The client keeps one long connection per address for each of these lifetimes. After a VIP move, the connections with short lifetimes
+    /// reconnect to the new owner, while the others stay on the previous owner.
     /// </summary>
     private static readonly TimeSpan[] Lifetimes = [TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(11), TimeSpan.FromSeconds(47)];
 

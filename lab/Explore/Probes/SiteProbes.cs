@@ -45,7 +45,9 @@ internal sealed class SiteProbes : IDisposable
         _stop.Dispose();
     }
 
-    /// <summary>A starved server or client would look like a node that does not serve.</summary>
+    /// <summary>
+    /// Uses real-time priority, because a server or client that is starved of CPU would make a healthy node appear to fail.
+    /// </summary>
     private static NamespaceThread StartRealTime(string host, Action body) => NamespaceThread.Start(host, () =>
     {
         LabNative.SetRealTimePriority();

@@ -33,8 +33,8 @@ public sealed class SteppedClock
             $"FAKETIME_TIMESTAMP_FILE={clock._file}",
             $"FAKETIME_CACHE_DURATION={Delay.TotalSeconds:0}",
             "FAKETIME_DONT_FAKE_MONOTONIC=1",
-            // Otherwise pthread_cond_timedwait returns immediately, because libfaketime 0.9.10 computes its monotonic time from the faked
-            // clock. Every timed wait would spin and starve the node. Stepping a real clock does not affect such waits.
+            // Without this setting, pthread_cond_timedwait returns immediately, because libfaketime 0.9.10 computes its monotonic time from
+            // the faked clock. Every timed wait would spin and starve the node. Stepping a real clock does not affect such waits.
             "FAKETIME_FORCE_MONOTONIC_FIX=0",
         ]);
         return clock;

@@ -40,7 +40,7 @@ internal sealed class AccountKey(string pem)
         static string Encode(JsonObject? json) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(json?.ToJsonString() ?? ""));
     }
 
-    // The thumbprint requires this order of members.
+    // Keep the JSON members in this order: the key's thumbprint (RFC 7638) depends on it.
     private JsonObject PublicKey()
     {
         using var key = Import();

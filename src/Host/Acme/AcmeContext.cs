@@ -29,7 +29,7 @@ internal sealed record AcmeContext(string Node, AcmeTable Table, AcmeFile File, 
         return entry;
     }
 
-    /// <summary>Waits until this node may order and all reachable peers have the same table.</summary>
+    /// <summary>Waits until this node may order certificates and all reachable peers have the same ACME table.</summary>
     public async Task SynchronizeAsync(CancellationToken cancel)
     {
         var start = Time.GetTimestamp();
@@ -44,7 +44,7 @@ internal sealed record AcmeContext(string Node, AcmeTable Table, AcmeFile File, 
         }
     }
 
-    /// <summary>Runs one of a block's programs. Returns null on success, otherwise the reason.</summary>
+    /// <summary>Runs a program from a tls.acme block. Returns null on success, otherwise the reason for the failure.</summary>
     public async Task<string?> RunAsync(AcmeSettings settings, string[] command, string[] environment, CancellationToken cancel)
     {
         var call = new ProgramCall(command[0], command[1..], environment, settings.ProgramTimeout, KillAfter: TimeSpan.FromSeconds(1));

@@ -22,7 +22,10 @@ internal sealed partial class AcmeFile(string path, NodeProblems problems, ILogg
     // Null until the file has been loaded.
     private string? _savedHash;
 
-    /// <summary>A node that is started by hand needs the file too, or each start would count against the CA's rate limits.</summary>
+    /// <summary>
+    /// Falls back to another folder if the node was started by hand and has no state folder. Without the file, each start would count
+    /// against the CA's rate limits.
+    /// </summary>
     public static string DefaultPath => StateFolder.PathOf(Name) ?? Path.Combine(
         Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify),
         "haactors",

@@ -8,7 +8,10 @@ using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Acme;
 
-/// <summary>Applies the table on this node: certificates and challenge responses in the proxy, and progress in the status.</summary>
+/// <summary>
+/// Applies the ACME table on this node: installs certificates and challenge responses in the proxy, and shows the progress of orders in the
+/// status.
+/// </summary>
 internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificates live)
 {
     private const string ProblemKind = "acme";
@@ -44,8 +47,8 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     }
 
     /// <summary>
-    /// Returns the challenges that this node responds to without knowing an order, because a node that is cut off from the ordering node
-    /// may still own the VIP. HTTP-01 needs only the account key, so the node can respond to any token.
+    /// Returns the challenges that this node responds to even if it knows of no order. They are needed because a node that is cut off from
+    /// the ordering node may still own the VIP. An HTTP-01 response needs only the account key, so the node can respond to any token.
     /// </summary>
     private IEnumerable<Challenge> StandingChallenges(AcmeSettings settings, ServiceSettings services)
     {

@@ -43,7 +43,7 @@ internal sealed partial class OrderAttempt(
     {
         try
         {
-            // Of two nodes that begin together, only the one whose entry wins gets past this step.
+            // If two nodes start an order at the same time, only the node whose table entry wins continues after this step.
             await CommitAsync(_renewal with { IsOrdering = true });
             var action = _renewal.OrderUrl is null ? "Ordering a certificate" : "Continuing the order";
             LogStart(context.Logger, action, settings.Names[0], settings.Directory);
@@ -142,8 +142,8 @@ internal sealed partial class OrderAttempt(
         }
         catch (AcmeException error) when (!error.IsTransient)
         {
-            // The error is ignored if the node that began the order has already requested validation, or if another name has ended the
-            // order.
+            // Fail only if the order and its challenge are both still pending. Otherwise the node that began the order has already
+            // requested validation, or the validation of another name has ended the order.
             if ((await ReadAsync<AcmeResources.Order>(_renewal.OrderUrl!)).Status == "pending"
                 && (await ReadAsync<AcmeResources.Offer>(offer.Url)).Status == "pending")
             {

@@ -19,7 +19,8 @@ internal static class RenewalPolicy
             return retryAt;
         var twoThirds = current.NotBefore + (Lifetime(current) * 2 / 3);
         var planned = renewal.SuggestedAt is { } suggested && suggested < twoThirds ? suggested : twoThirds;
-        // A suggestion that is always in the past, or a clock that is ahead, must not cause a loop of orders.
+        // Keep a minimum time between orders. Otherwise a renewal time from the CA that is always in the past, or a clock that is ahead,
+        // would cause endless orders.
         var obtained = DateTimeOffset.FromUnixTimeMilliseconds(current.Stamp);
         var earliest = (obtained > now + MaxClockSkew ? current.NotBefore : obtained).AddSeconds(MaxBackoffSeconds(current));
         return new[] { planned, earliest, retryAt }.Max();
@@ -29,11 +30,13 @@ internal static class RenewalPolicy
     public static TimeSpan Backoff(AcmeCertificate? current, int failures) =>
         TimeSpan.FromSeconds(Math.Min(FirstBackoffSeconds * Math.Pow(4, failures - 1), MaxBackoffSeconds(current)));
 
-    /// <summary>A point in the CA's window (RFC 9773 section 4.2) that is arbitrary, but the same each time that it is computed.</summary>
+    /// <summary>
+    /// Picks an arbitrary time in the renewal window that the CA suggests (RFC 9773 section 4.2). The result is the same on every call.
+    /// </summary>
     public static DateTimeOffset Pick(AcmeCertificate current, DateTimeOffset start, DateTimeOffset end) =>
         start + ((end - start) * (current.Stamp % 1000 / 1000.0));
 
-    // The last third of the lifetime has room for at least six attempts.
+    // The backoff is limited so that at least six attempts fit into the last third of the certificate's lifetime.
     private static double MaxBackoffSeconds(AcmeCertificate? current) =>
         current is null ? HourSeconds : Math.Clamp(Lifetime(current).TotalSeconds / 20, MinBackoffSeconds, HourSeconds);
 

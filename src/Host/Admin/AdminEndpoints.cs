@@ -46,7 +46,7 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentMemory intent, Eve
         }
     }
 
-    /// <summary>Directs pbm to a node that is still starting.</summary>
+    /// <summary>Lets pbm clients reach a node that is still starting.</summary>
     public void ServePbm(ManagedNode node) => _pbm!.Serve(node);
 
     /// <summary>Directs all later requests to this actor system.</summary>

@@ -48,7 +48,7 @@ internal sealed class CertificateService : IDisposable
 
     private async Task RunAsync()
     {
-        // Orders and programs can take minutes, so they run beside this loop.
+        // ACME orders and notify programs can take minutes, so they run as background tasks while this loop continues.
         var (renewer, exporter) = (new Renewer(_acme), new CertificateExporter(_acme));
         Task renewing = Task.CompletedTask, exporting = Task.CompletedTask;
         await foreach (var _ in _wakeUps.Reader.ReadAllAsync())

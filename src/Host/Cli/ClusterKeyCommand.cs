@@ -12,7 +12,8 @@ internal static class ClusterKeyCommand
     {
         try
         {
-            // Never overwrite a key: the nodes that use it would lose contact one by one.
+            // Never overwrite an existing key file. Each node that loaded the new key would lose contact with those still using the old
+            // one.
             using var stream = new FileStream(file, new FileStreamOptions
             {
                 Mode = FileMode.CreateNew,

@@ -36,7 +36,8 @@ internal static partial class NodeCommand
 {
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(3);
 
-    // By then the JIT has compiled the hot paths. It leaves more than 10 MB behind, which malloc would never return to the system.
+    // The delay until free native memory is returned to the system. By then the JIT has compiled the hot paths and freed more than 10 MB,
+    // which malloc would otherwise keep forever.
     private static readonly TimeSpan TrimAfter = TimeSpan.FromSeconds(90);
 
     public static int Run(ConfigSource source, TextWriter errors)

@@ -6,7 +6,9 @@ namespace HaActors.Host.Common;
 /// <summary>The output of <c>haactors version</c>.</summary>
 internal static class VersionLines
 {
-    /// <summary>Identifies the assemblies built from this repository, including stand-ins.</summary>
+    /// <summary>
+    /// The company name that identifies assemblies built from this repository, including our replacements for third-party packages.
+    /// </summary>
     private static readonly string OwnCompany = typeof(VersionLines).Assembly.GetCustomAttribute<AssemblyCompanyAttribute>()!.Company;
 
     /// <summary>Version of the product.</summary>

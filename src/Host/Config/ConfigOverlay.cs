@@ -41,8 +41,8 @@ internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObje
         if (isLocal(either.Path))
             return own;
 
-        // For a VIP, frontend, backend or track that only one side has, the shared configuration decides: local keys do not keep a removed
-        // entry, and an entry that the node's file lacks is copied completely.
+        // If a VIP, frontend, backend or track exists in only one of the two configurations, the shared configuration decides. An entry
+        // that it lacks is removed even if the node's file has local keys for it. An entry that only it has is copied completely.
         var isOneSidedEntry = depth == EntryDepth && (shared is null || own is null)
             && either.Path.Split('.')[1] is "vips" or "frontends" or "backends" or "track";
         if (either is not ConfigObject block || isOneSidedEntry)
@@ -54,7 +54,7 @@ internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObje
                      where value is not null
                      select KeyValuePair.Create(key, value);
         var merged = block with { Fields = [.. fields] };
-        // An empty block has a meaning only if the operator wrote it.
+        // Drop a block that the merge has left empty. Keep it if the operator wrote it empty, because that can turn a feature on.
         return merged.Fields.IsEmpty && depth > 0 && shared is not ConfigObject { Fields.IsEmpty: true } ? null : merged;
     }
 

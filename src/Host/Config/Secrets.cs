@@ -13,7 +13,7 @@ internal static partial class Secrets
     public const string Hidden = "(hidden)";
 
     /// <summary>
-    /// Values below this path count as secrets, because an operator may write the secret directly after the token's name.
+    /// All values below this path count as secrets, because an operator may write NAME = SECRET instead of a block with a secret key.
     /// </summary>
     private const string ApiTokens = "ha.admin.http.tokens.";
 
@@ -38,7 +38,8 @@ internal static partial class Secrets
             "headers" when value.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colon => $"{value[..colon]}: {Hidden}",
             "headers" => Hidden,
             "script" when !value.StartsWith("expect ", StringComparison.Ordinal) => $"{value.Split(' ')[0]} {Hidden}",
-            // Authentication rules contain no secret, although the name of an htpasswd file looks like the name of one.
+            // Authentication rules contain no secret. They need their own case because the name of an htpasswd file would be mistaken for a
+            // secret's name.
             "rules" when AuthRule().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
             // Any query parameter may be a credential, and so may the value of -p, as with mysql.
             _ when !onlyKnownSecrets && (key == "uri" || IsUrl(value)) => HideIn(QueryValue().Replace(value, Hidden)),

@@ -12,7 +12,8 @@ namespace HaActors.Host.Config;
 /// <summary>Computes the fingerprint by which nodes compare their configurations.</summary>
 internal static partial class SharedConfig
 {
-    // Bounds a page of keys on the wire. Longer paths are compared together under their common prefix.
+    // Limits the size of the messages in which nodes exchange their keys. Keys with longer paths are compared as a group, under their
+    // common prefix.
     private const int MaxPathLength = 250;
 
     // 16 bits are enough to detect a different secret, but too few to confirm a guessed one.
@@ -52,7 +53,8 @@ internal static partial class SharedConfig
         var local = AlwaysLocal.Concat(localKeys).Select(key => key.Split('.')).ToArray();
         var orders = ConfigChanges.OrderedBlocks(settings).Where(block => block.Names.Skip(1).Any())
             .Select(block => new WrittenValue($"{block.Path}.(order)", string.Join(' ', block.Names), ""));
-        // Nodes load renewed certificates without a reload, so only their names are compared.
+        // Compare certificates by their host names, not their content, because each node loads renewed certificates at its own time,
+        // without a reload.
         var names = TlsCertificate.FilesOf(settings).ToLookup(each => each.Fingerprint, each => string.Join(' ', each.Names));
         written = written.Select(value => names.Contains(value.Value) ? value with { Value = names[value.Value].First() } : value);
         var values = written.Concat(orders).Where(value => !IsLocal(KeyOf(value), local)).ToList();

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>
-/// Joins or forms a cluster for one incarnation, then keeps looking for other clusters with the same name. Clusters that formed separately
-/// during a partition merge when it heals.
+/// Joins or forms a cluster for one run of the actor system (an incarnation), then keeps looking for other clusters with the same name.
+/// Clusters that formed separately during a partition merge when it heals.
 /// </summary>
 /// <param name="outside">Updated with whether incompatible nodes are present.</param>
 /// <param name="wasRemoved">Whether the previous incarnation was removed from a cluster.</param>
@@ -20,7 +20,8 @@ internal sealed partial class ClusterDiscovery(
     private static readonly TimeSpan JoinInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MergeInterval = TimeSpan.FromSeconds(1);
 
-    // A temporary actor system for one query costs as much CPU time as an idle node uses in a minute.
+    // Limits how often quarantined nodes are queried. Each query needs a temporary actor system, which costs as much CPU time as an idle
+    // node uses in a minute.
     private static readonly TimeSpan QuarantinedQueryInterval = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
@@ -99,8 +100,8 @@ internal sealed partial class ClusterDiscovery(
     }
 
     /// <summary>
-    /// Queries a node that may have been quarantined while it was alive. The two incarnations ignore each other permanently, so a temporary
-    /// actor system sends the query.
+    /// Queries a node that Akka may have quarantined although it was alive. Its actor system and ours then ignore each other permanently,
+    /// so a temporary actor system sends the query.
     /// </summary>
     private async Task<ImmutableArray<string>> QueryQuarantinedAsync(HostPort seed)
     {
@@ -125,8 +126,9 @@ internal sealed partial class ClusterDiscovery(
         return probes;
     }
 
-    // Sets the flag immediately. Otherwise a node that joins this cluster would take over the VIPs of the incompatible nodes. Logs
-    // only nodes that stay silent, because a starting node listens before it replies.
+    // Records whether incompatible nodes run outside the cluster. The flag is set immediately, or a node that joins this cluster would take
+    // over their VIPs. The warning is logged only if they stay silent, because a compatible node that is starting also accepts connections
+    // before it replies.
     private void UpdateOutsideNodes(bool areThere)
     {
         outside.ArePresent = areThere;

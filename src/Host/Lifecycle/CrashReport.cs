@@ -38,7 +38,7 @@ internal static partial class CrashReport
         }
         catch (IOException)
         {
-            // Only the exit status is left to report the error.
+            // Standard error is not writable, so only the exit status reports the error.
         }
     }
 

@@ -31,7 +31,9 @@ internal sealed class Incarnation
     /// <summary>Timeout for management commands.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Longer than an open frontend waits for a new backend.</summary>
+    /// <summary>
+    /// The timeout for a reload. It is longer than the time for which an open frontend waits for the first checks of a new backend.
+    /// </summary>
     private static readonly TimeSpan ReconfigureTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly TimeSpan QueryResendInterval = TimeSpan.FromMilliseconds(100);

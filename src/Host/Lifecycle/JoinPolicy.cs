@@ -14,8 +14,9 @@ internal static class JoinPolicy
     public static readonly TimeSpan Stagger = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// A listener that does not reply within this time is not a compatible node. A starting node listens before it replies, by seconds on a
-    /// busy machine: the first TLS handshake between two processes took 6 s under thirtyfold overload.
+    /// A seed that accepts connections but does not reply within this time is not a compatible node. The timeout is long because a starting
+    /// node on a busy machine replies seconds after it opens its port: the first TLS handshake between two processes took 6 s under
+    /// thirtyfold overload.
     /// </summary>
     public static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(15);
 
@@ -24,7 +25,8 @@ internal static class JoinPolicy
     /// <param name="probes">Probe results for all seeds except this node.</param>
     /// <param name="waited">Time since discovery started.</param>
     /// <param name="wasRemoved">
-    /// True if a cluster removed this node and may still be running out of its reach. With two seeds, each continues alone anyway.
+    /// True if this node was removed from a cluster that may still be running but unreachable. With only two seeds this makes no
+    /// difference, because each then continues alone.
     /// </param>
     public static HostPort? SelectJoinTarget(
         ImmutableArray<HostPort> seeds, HostPort own, IReadOnlyCollection<SeedProbeResult> probes, TimeSpan waited, bool wasRemoved)

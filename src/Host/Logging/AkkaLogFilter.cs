@@ -25,8 +25,8 @@ internal static class AkkaLogFilter
             || IsHeartbeatDelayWarning(logged.Message?.ToString() ?? "");
     }
 
-    // These warnings are redundant: the redundancy thread reports CPU starvation, and the cluster reports unreachable nodes. The first one
-    // also uses the wall clock, so it fires on every clock step.
+    // These warnings are redundant: the redundancy thread reports CPU starvation, and the cluster reports unreachable nodes. The first of
+    // the matched warnings also uses the wall clock, so it fires whenever the clock is set.
     private static bool IsHeartbeatDelayWarning(string text) =>
         text.Contains("Scheduled sending of heartbeat was delayed", StringComparison.Ordinal)
         || text.StartsWith("heartbeat interval is growing too large", StringComparison.Ordinal);

@@ -27,7 +27,7 @@ public sealed partial class AkkaLogger : ReceiveActor
             return;
         var level = Level(logged.LogLevel());
         var source = Source(logged);
-        // Associations change with every restart of a peer. The cluster's own events cover the relevant changes.
+        // Akka.Remote logs its connections (associations) whenever a peer restarts. The cluster's own events cover the relevant changes.
         if (level <= LogLevel.Information
             && (source.StartsWith("remoting", StringComparison.Ordinal)
                 || logged.LogClass?.Namespace?.StartsWith("Akka.Remote", StringComparison.Ordinal) == true))

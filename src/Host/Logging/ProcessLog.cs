@@ -34,7 +34,7 @@ internal sealed class ProcessLog(TextWriter output, bool journal, TimeProvider t
 
     void IDisposable.Dispose()
     {
-        // The output belongs to the caller, and nothing is buffered.
+        // Nothing to dispose: the caller owns the output, and nothing is buffered.
     }
 
     private void Write(in ProcessLogEntry entry)

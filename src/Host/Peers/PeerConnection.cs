@@ -137,8 +137,9 @@ internal sealed class PeerConnection : AssociationHandle
             if (hasReceivedFrame && !_isClosing)
                 _onLost();
             _outgoing.Writer.TryComplete();
-            // With any other reason, Akka keeps its state for the peer's process. If the restarted peer then connects while Akka is trying
-            // to reach the old one, each side permanently reads the connection that the other does not use.
+            // Always report the reason Shutdown, because with any other reason Akka keeps its state for the peer's old process. If the
+            // restarted peer then connected while Akka was trying to reach the old process, each side would permanently read the connection
+            // that the other does not use.
             listener?.Notify(new Disassociated(DisassociateInfo.Shutdown));
             await _stream.DisposeAsync();
         }

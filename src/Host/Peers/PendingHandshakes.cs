@@ -3,14 +3,17 @@ using System.Net;
 namespace HaActors.Host.Peers;
 
 /// <summary>
-/// Tracks connections to the cluster port that have not sent a frame yet. Each address may have a few; when the total limit is reached, a
-/// new connection evicts the oldest. A real peer sends immediately, so neither one machine nor many can lock it out. Thread-safe.
+/// Tracks connections to the cluster port that have not sent a frame yet. Each address may have a few such connections. When the total
+/// limit is reached, a new connection evicts the oldest. A real peer sends a frame immediately, so attackers cannot lock it out, from one
+/// address or from many. Thread-safe.
 /// </summary>
 /// <typeparam name="T">A connection.</typeparam>
 internal sealed class PendingHandshakes<T>
     where T : class
 {
-    /// <summary>A node that runs discovery on a busy machine briefly has two or three.</summary>
+    /// <summary>
+    /// A real node needs few: while it looks for a cluster on a busy machine, it briefly has two or three pending connections.
+    /// </summary>
     public const int MaxPerAddress = 16;
 
     public const int MaxTotal = 128;
@@ -25,7 +28,8 @@ internal sealed class PendingHandshakes<T>
     {
         lock (_lock)
         {
-            // Rejects instead of evicting: each new connection starts Akka and TLS work, and an evicted client would reconnect immediately.
+            // At the per-address limit, reject the new connection instead of evicting an old one. Each new connection causes Akka and TLS
+            // work, and an evicted client would reconnect immediately.
             if (_pending.Count(entry => entry.Address.Equals(address)) >= MaxPerAddress)
                 return (false, null);
 

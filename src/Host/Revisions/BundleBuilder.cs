@@ -7,8 +7,8 @@ using HaActors.Host.Config.Syntax;
 namespace HaActors.Host.Revisions;
 
 /// <summary>
-/// Validates an operator's file and packs it with the files that it names. No list of keys is involved: a file is included if a reader
-/// has recorded it in <see cref="ConfigReadContext"/>.
+/// Validates an operator's configuration file and packs it together with the files that it refers to. Those files are not found by key
+/// name: a file is included if a configuration reader has recorded it in <see cref="ConfigReadContext"/>.
 /// </summary>
 internal static class BundleBuilder
 {

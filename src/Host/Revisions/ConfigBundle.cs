@@ -8,7 +8,9 @@ namespace HaActors.Host.Revisions;
 
 /// <summary>A shared configuration and the files that it names. Property names are JSON keys on disk and on the wire.</summary>
 /// <param name="Settings">The values after includes and substitutions.</param>
-/// <param name="FileSets">By the hash of the set, so an unchanged file keeps its place from one revision to the next.</param>
+/// <param name="FileSets">
+/// Groups of files, keyed by the hash of their content, so that an unchanged file has the same path in the next revision.
+/// </param>
 /// <param name="References">By the path of a key.</param>
 internal sealed record ConfigBundle(
     int Format, JsonNode Settings, Dictionary<string, BundledFile[]> FileSets, Dictionary<string, FileReference> References)

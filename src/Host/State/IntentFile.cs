@@ -95,7 +95,7 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         }
     }
 
-    // Saves that queued up behind a slow disk are served by one write.
+    // All saves that queued up while the disk was busy are completed by one write.
     private string? SaveLatest()
     {
         var intent = Volatile.Read(ref _latest);
@@ -106,7 +106,8 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         {
             var content = new IntentContent(Format, cluster, [.. intent.Entries.Values]);
             AtomicFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(content, IntentJson.Default.IntentContent));
-            // Saving an empty intent only tests the folder. The file is deleted, because it would be rejected after a cluster rename.
+            // If there is nothing to store, the save only tests that the folder is writable. The file is then deleted, because it would be
+            // rejected after the cluster is renamed.
             if (intent.Entries.IsEmpty)
                 File.Delete(path);
             (_saved, _isFailing) = (intent, false);

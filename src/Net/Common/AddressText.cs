@@ -29,7 +29,7 @@ internal static class AddressText
             if (end < 0 != (i == IPv4Size - 1))
                 return false;
             var part = end < 0 ? text : text[..end];
-            // A leading zero could mean octal elsewhere.
+            // Reject a leading zero, because other parsers would read the number as octal.
             if (part.Length is 0 or > 3 || (part.Length > 1 && part[0] == '0'))
                 return false;
             var value = 0;

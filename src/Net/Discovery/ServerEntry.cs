@@ -18,7 +18,7 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
 
     private const int MaxNameLength = 63;
 
-    // Keeps the text form within 300 characters, the limit for a value that an operator command stores (an operator intent).
+    // Keeps the text form within 300 characters, the limit for a value that an operator command stores.
     private const int MaxHostLength = 190;
 
     public int? Weight { get; init; }

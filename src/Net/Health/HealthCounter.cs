@@ -74,8 +74,8 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
     public bool IsUsable => State.IsUsable();
 
     /// <summary>
-    /// Interprets a result in the current state. Only a server that was up can ask for no new sessions because it is stopping. From a
-    /// server that was down the same response is a failure; for example, it is not deployed yet (HAProxy configuration manual,
+    /// Converts a "no new sessions" result to a failure unless the server was up. From a server that was up, the response means that it is
+    /// stopping. From a server that was down, it may mean that the service is not deployed yet (HAProxy configuration manual,
     /// <c>disable-on-404</c>).
     /// </summary>
     public ProbeResult Interpret(ProbeResult result) =>

@@ -16,7 +16,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     private readonly IHostNames _names = names ?? new HostNames();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
-    // A program receives the server's own address and decides where to connect.
+    // The server's host name is passed to a check program unresolved, because the program decides where to connect.
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => check.Probe is ProgramProbeSettings program
         ? new ProgramProbe(backend, check, program, server, _time)
         : Create(check, TargetOf(check.TargetOf(server)));

@@ -33,7 +33,7 @@ internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy,
     /// <exception cref="SocketException">The connection failed.</exception>
     /// <exception cref="OperationCanceledException">The probe timed out.</exception>
     public Task<Socket> ConnectAsync(CancellationToken cancel) => SocketPath is { } path ? ConnectUnixAsync(path, cancel) : ConnectAsync(
-        // Otherwise the kernel would buffer megabytes for a probe that never reads past its byte limit.
+        // Limit the receive buffer, or the kernel would buffer megabytes for a probe that never reads past its byte limit.
         address => new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
         {
             NoDelay = true,

@@ -66,7 +66,8 @@ internal sealed class KernelStateMonitor(KernelDriftEvents events)
 
         try
         {
-            // Without the second check, a value that the kernel does not keep would be reported at every interval.
+            // Check again after restoring. If the kernel does not keep the value, the loss would otherwise be reported anew at every
+            // interval.
             return (false, state.Restore() ?? (state.IsIntact() ? null : "the kernel accepts the change but does not keep it"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or LinuxException)

@@ -21,7 +21,7 @@ public sealed class PcapLinkPort : ILinkPort
     // ICMPv6 type; 136 is a neighbour advertisement (RFC 4861 section 4.4).
     private const string Filter = "(ip proto 112 or ip6 proto 112 or arp or (icmp6 and ip6[40] = 136)) and not ether src ";
 
-    // struct pcap_pkthdr, pcap/pcap.h: after the timestamp, which has 16 bytes on 64-bit systems
+    // The offset of the length in struct pcap_pkthdr (pcap/pcap.h). It follows the timestamp, which has 16 bytes on 64-bit systems.
     private const int LengthInHeader = 16;
 
     private readonly LibPcapLiveDevice _device;

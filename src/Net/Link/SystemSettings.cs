@@ -40,7 +40,7 @@ internal static class SystemSettings
 
     public static bool Has(string path) => File.Exists("/proc/sys/" + path);
 
-    /// <summary>False in a container, where /proc/sys is mounted read-only.</summary>
+    /// <summary>Whether the setting can be written. That is not the case in a container, where /proc/sys is mounted read-only.</summary>
     public static bool IsWritable(string path)
     {
         try

@@ -113,7 +113,8 @@ public sealed record HttpPoolSettings : HttpRuleSettings
 public enum HttpReuse
 {
     /// <summary>
-    /// Any request except a client's first. The first may too, if it can be retried when the connection turns out to be dead.
+    /// Every request except a client's first. The first request may use one too if it can be retried, in case the connection turns out to
+    /// be dead.
     /// </summary>
     Safe,
 

@@ -14,7 +14,7 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     /// <summary>The time between lookups while there is no address, for example at startup before the network is up.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    // Most server names are in /etc/hosts. The refresh is for those that change.
+    // Most server names are in /etc/hosts and never change. The others are resolved again at this interval.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();

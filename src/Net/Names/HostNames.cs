@@ -62,7 +62,7 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
             templates.Changed += OnReassigned;
             foreach (var name in names)
                 name.Changed += changed;
-            // Each name decides whether its lookup is due, so this timer is very cheap.
+            // The timer is very cheap, because each name starts a lookup only if one is due.
             if (names.Length > 0)
                 _timer = time.CreateTimer(_ => Renew(), null, TimeSpan.Zero, HostName.RetryInterval);
         }

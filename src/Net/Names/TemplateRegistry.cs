@@ -9,7 +9,7 @@ namespace HaActors.Net.Names;
 /// </summary>
 public sealed class TemplateRegistry(TimeProvider time)
 {
-    // Peers may send templates that this node's configuration does not have yet.
+    // Limits memory use, because templates from peers are stored even if this node's configuration does not have them yet.
     private const int MaxTemplates = 10_000;
 
     private readonly Lock _lock = new();

@@ -9,8 +9,8 @@ namespace HaActors.Net.Native;
 /// </summary>
 /// <remarks>
 /// Linux 6.18 closes the lowest descriptor first, so one duplicate has a high number. Linux 7.3 starts with the highest, so another
-/// duplicate is in a message that is never read (SCM_RIGHTS, unix(7)), which the kernel frees after all descriptors. If either step fails,
-/// only that delay results.
+/// duplicate is in a message that is never read (SCM_RIGHTS, unix(7)), which the kernel frees after all descriptors. If either duplicate
+/// cannot be made, the socket may just be closed earlier.
 /// </remarks>
 internal sealed unsafe partial class LateClose(int fd) : IDisposable
 {

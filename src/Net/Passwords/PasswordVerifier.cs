@@ -8,7 +8,8 @@ namespace HaActors.Net.Passwords;
 /// </summary>
 internal sealed class PasswordVerifier
 {
-    // After a failover, a browser may send all its HTTP/2 streams before the first password has been verified.
+    // The limit is high because, after a failover, a browser may send requests on all its HTTP/2 streams before the first password has been
+    // verified.
     public const int MaxWaitingPerClient = 256;
 
     private const int MaxWaiting = 4096;

@@ -6,7 +6,8 @@ namespace HaActors.Net.Providers;
 /// <summary>Failover IPs of Hetzner's dedicated servers (robot.hetzner.com/doc/webservice). A server's ID is its main address.</summary>
 internal sealed class HetznerDedicated(ProviderSettings settings, HetznerApi api) : IAddressProvider
 {
-    // All addresses are queried at the same moment. With a wrong password, three parallel logins would get the node blocked.
+    // Serializes queries, because all addresses are due at the same moment. With a wrong password, three parallel logins would make Hetzner
+    // block the node.
     private readonly SemaphoreSlim _queryLock = new(1, 1);
 
     public async Task<RouteTarget> QueryAsync(IPAddress address, CancellationToken cancel)

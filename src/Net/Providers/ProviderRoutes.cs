@@ -26,7 +26,7 @@ public sealed class ProviderRoutes(IRedundancyEngine engine, WireMonitor wire, T
     /// <summary>One entry for each VIP that has a provider.</summary>
     public ImmutableArray<RouteStatus> Current { get; private set; } = [];
 
-    /// <summary>Applies a configuration. Addresses that it still has keep their state and their running call.</summary>
+    /// <summary>Applies a configuration. Addresses that are still configured keep their state and any API call in progress.</summary>
     public void Configure(string node, IEnumerable<VipSettings> vips)
     {
         var routed = vips.Where(vip => vip.Provider is not null).ToList();

@@ -3,7 +3,7 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Net.Providers;
 
 /// <summary>The next call for an address.</summary>
-/// <param name="IsUrgent">Clients may be waiting for it, so it may use the reserve of the <see cref="CallBudget"/>.</param>
+/// <param name="IsUrgent">True if clients may be waiting for the call. It may then use the reserve of the <see cref="CallBudget"/>.</param>
 internal readonly record struct ProviderCall(TimeSpan At, bool IsClaim, bool IsUrgent);
 
 /// <summary>Decides when to query and when to claim one address. It has no clock or I/O: times are offsets from any fixed start.</summary>
@@ -126,7 +126,8 @@ internal sealed class RouteState(ProviderSettings provider)
             return;
 
         (_claim, _claimExpiresAt) = (ClaimProgress.Requested, TimeSpan.MaxValue);
-        // In a partition both sides have an owner. They must not use up the rate limit by taking the route from each other.
+        // During a partition, both sides have a VIP owner. Back off, so that they do not use up the API rate limit by taking the route from
+        // each other.
         var backOff = Timings.SwitchTime * (1 << Math.Min(_recentClaims++, MaxClaimDoublings));
         _nextClaimAt = now + (backOff < Timings.Interval ? backOff : Timings.Interval);
     }

@@ -4,11 +4,15 @@ namespace HaActors.Net.Providers;
 /// <param name="IsRouted">The node is the owner, and the provider has confirmed that all addresses are routed to it.</param>
 /// <param name="Detail">The result of the last query, for operators.</param>
 /// <param name="Error">Why calls fail at present; empty if they do not.</param>
-/// <param name="Claims">Claims that have ended, with any result. The owner queries the route when another node's count changes.</param>
+/// <param name="Claims">
+/// The number of this node's requests to move the route (claims) that have ended, with any result. The owner queries the route when another
+/// node's count changes.
+/// </param>
 public sealed record RouteStatus(string Vip, string Provider, bool IsRouted, string Detail, string Error, long Claims)
 {
     /// <summary>
-    /// The node has lost the VIP, but its claim may still take effect, or has done so and the owner has not taken the route back yet.
+    /// True if the node has lost the VIP, but its earlier request for the route may still take effect, or has taken effect and the new
+    /// owner has not moved the route back yet.
     /// </summary>
     public bool HasLateClaim { get; init; }
 

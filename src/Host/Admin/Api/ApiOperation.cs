@@ -16,7 +16,7 @@ internal sealed record ApiOperation(PbmCommand Command)
 
     public string Path => Command.Name == "show" ? $"{Root}/{Command.Palette}" : $"{Root}/{Command.Palette}/{Command.Name}";
 
-    /// <summary>The arguments, without those that select a form of output for terminals.</summary>
+    /// <summary>The command's arguments, except those that only select an output format for terminals.</summary>
     public IEnumerable<Argument> Parameters => Command.Arguments.Where(argument =>
         (Command.Palette, argument.Name) is not ((_, "output") or ("status", "check") or ("events", "follow")));
 
@@ -46,7 +46,8 @@ internal sealed record ApiOperation(PbmCommand Command)
 
     private static string ValueOf(Argument argument, string[] values) => values switch
     {
-        // An omitted filter selects everything, so an unset variable in a script must not count as omitted.
+        // Reject empty values. An omitted filter selects everything, so an unset variable in a client's script must not be treated as
+        // omitted.
         [""] => throw Invalid($"{argument.Name}: must not be empty; omit it to get the default"),
         [var text] when !IsFlag(argument) => text,
         ["true" or "yes"] => "yes",

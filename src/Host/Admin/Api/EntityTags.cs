@@ -35,7 +35,10 @@ internal sealed class EntityTags(Reloader reloader, IntentMemory intent)
         return $"\"{ScopeOf(command)}-{Convert.ToHexStringLower(hash, 0, 8)}\"";
     }
 
-    /// <summary>Runs a change. With a condition, no other conditional change on this node comes between the check and the result.</summary>
+    /// <summary>
+    /// Runs a command that changes state. If the request has If-Match, no other conditional change on this node can run between the ETag
+    /// check and the end of the command.
+    /// </summary>
     /// <exception cref="ApiException">The tag is outdated.</exception>
     public async Task<CommandResult> RunIfMatchAsync(
         StringValues ifMatch, PbmCommand command, ManagedNode node, Func<Task<CommandResult>> change)

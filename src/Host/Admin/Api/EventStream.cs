@@ -9,7 +9,7 @@ internal static class EventStream
 {
     public const string Path = $"{ApiOperation.Root}/events/stream";
 
-    /// <summary>The query whose parameters, level and rows the stream shares.</summary>
+    /// <summary>The path of the <c>events tail</c> query. The stream has the same parameters, access level and row format.</summary>
     public const string QueryPath = $"{ApiOperation.Root}/events/tail";
 
     public const string ContentType = "text/event-stream";

@@ -11,7 +11,7 @@ namespace HaActors.Host.Admin.Api;
 /// <summary>Describes the operations in OpenAPI 3.0, the version that most client generators support.</summary>
 internal sealed class OpenApiDescription
 {
-    /// <summary>The rows of each query. Those of any other query are described as free-form objects.</summary>
+    /// <summary>The row type of each query's result. The rows of unlisted queries are described as free-form objects.</summary>
     private static readonly Dictionary<string, Type> RowTypes = new()
     {
         ["cluster show"] = typeof(MemberRow),

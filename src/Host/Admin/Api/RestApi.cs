@@ -95,7 +95,8 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
 
     private async Task QueryAsync(HttpContext context, PbmCommand command, ManagedNode node, List<(string, string)> switches)
     {
-        // Read before the table: if a change comes between, the tag is outdated and a conditional write fails.
+        // Read the ETag before the table. If a change happens in between, the client gets an outdated tag and its conditional write safely
+        // fails.
         var tag = await tags.CurrentAsync(command, node);
         var result = Require(await command.RunAsync(node, switches, _ => { }, context.RequestAborted));
         context.Response.Headers.ETag = tag;

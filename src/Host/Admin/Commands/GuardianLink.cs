@@ -41,7 +41,7 @@ internal sealed class GuardianLink(TimeSpan rejoinWait)
             return await reply;
 
         _ = reply.ContinueWith(failed => failed.Exception, TaskContinuationOptions.OnlyOnFaulted);
-        // A command is not repeated, because the stopped guardian may have carried it out.
+        // Do not resend a command that changes state, because the guardian may have carried it out before it stopped.
         return typeof(T) == typeof(AdminMessages.ChangeResult)
             ? throw new RejoiningException(
                 "this node began to rejoin its cluster during the command; check whether the command took effect")
@@ -67,7 +67,9 @@ internal sealed class GuardianLink(TimeSpan rejoinWait)
     }
 }
 
-/// <summary>A request got no reply because the node is between two actor systems. The message is for the operator.</summary>
+/// <summary>
+/// A request got no reply because the node is restarting its actor system to rejoin the cluster. The message is for the operator.
+/// </summary>
 internal sealed class RejoiningException(string message) : AskTimeoutException(message)
 {
     public const string Unavailable =

@@ -40,7 +40,10 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     private static readonly TimeSpan FollowInterval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan DrainPollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long a node must appear empty. Counters are reported once a second, so a single reading may be stale.</summary>
+    /// <summary>
+    /// How long a drained node must show no VIPs or connections before the drain is complete. Counters are reported once a second, so a
+    /// single reading may be stale.
+    /// </summary>
     private static readonly TimeSpan DrainSettleTime = TimeSpan.FromSeconds(3);
 
     public NodeConsole(ICanTell guardian, TimeSpan timeout, Reloader reloader)
@@ -58,7 +61,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Shows a table.</summary>
     /// <param name="subject">
-    /// One of <see cref="Subjects"/>, or config or ban. These two are not web pages, because they reveal the topology and client addresses.
+    /// One of <see cref="Subjects"/>, or "config" or "ban". The last two have no web page, because they reveal the topology and client
+    /// addresses.
     /// </param>
     public Task<CommandResult> ShowAsync(string subject, RowFormat format) => ExecuteAsync(async () => subject switch
     {
@@ -192,7 +196,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         ? ChangeAsync("ban", new ClientMessages.RemoveBan(parsed), "lifted")
         : FailureTask($"-network {network}: {NetworkListReader.SyntaxMessage}");
 
-    /// <summary>Adds all metrics to a text. It is incomplete if the result is a failure.</summary>
+    /// <summary>Adds all metrics to the Prometheus output. If the result is a failure, that output is incomplete.</summary>
     public Task<CommandResult> MetricsAsync(PrometheusText text) => ExecuteAsync(async () =>
     {
         await NodeMetrics.AddAsync(text, this);
@@ -300,7 +304,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Shows the cluster's latest events and optionally follows new ones.</summary>
     /// <param name="subject">Filters by VIP, node or server; empty matches all.</param>
-    /// <param name="follow">yes continues until the client disconnects.</param>
+    /// <param name="follow">"yes" keeps showing new events until the client disconnects.</param>
     /// <param name="progress">Receives the lines that precede the final result.</param>
     public Task<CommandResult> EventsAsync(
         string last, string subject, string follow, string output, Action<string> progress, CancellationToken stop) =>

@@ -98,7 +98,8 @@ internal sealed partial class Reloader
         {
             var before = _loaded;
             var result = await ReloadCoreAsync(source ?? Source);
-            // Only an operator's reload is expected to read the original files. A rollout installs copies.
+            // Check for edited original files only if an operator requested the reload. A rollout by "config apply" is expected to use
+            // stored copies.
             var files = source is null ? _loaded.Overlay?.Files ?? [] : [];
             var edited = files.Where(file => file.IsOutdated()).Select(file => file.Original);
             if (ConfigOverlay.HiddenEdits(before, _loaded).Union(edited).ToList() is [_, ..] hidden)

@@ -12,7 +12,8 @@ internal sealed class ServerConsole(NodeConsole console)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    // Session counts are read and replicated once a second each, so a single zero may be stale.
+    // A server counts as drained after this many polls without sessions. Session counts are read and replicated once a second, so a single
+    // zero may be stale.
     private const int IdlePolls = 6;
 
     /// <param name="state">ready, drain or maint; empty leaves it unchanged.</param>

@@ -12,13 +12,15 @@ internal sealed class FrontendVerifier(NodeConsole console)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
-    // One report interval. After it, the node's reports show it as the owner and the handover has ended.
+    // The wait after a move, equal to one report interval. By then the node's reports show it as the owner, and the handover has ended.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(1);
 
     public async Task<string> NamesAsync(VipSettings vip) =>
         string.Join(' ', (await FrontendsAsync(vip)).Select(frontend => frontend.Name).DefaultIfEmpty("none"));
 
-    /// <summary>Returns a closed frontend or a backend without servers from the node's reports, or null.</summary>
+    /// <summary>
+    /// Looks in the node's reports for a closed frontend or a backend without servers. Returns a description of the fault, or null.
+    /// </summary>
     public async Task<string?> FindReportedFaultAsync(VipSettings vip, string node)
     {
         var overview = await console.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance);
@@ -40,7 +42,7 @@ internal sealed class FrontendVerifier(NodeConsole console)
     public async Task<string?> VerifyAsync(VipSettings vip, string node)
     {
         await Task.Delay(SettleTime);
-        // Mode kernel does not forward connections that start on a node.
+        // Skip frontends in mode kernel: they do not forward connections that originate on a node.
         foreach (var frontend in (await FrontendsAsync(vip)).Where(frontend => frontend.Kernel is null))
         {
             foreach (var endpoint in EndpointsOf(vip, frontend.Binds).DistinctBy(endpoint => endpoint.Address))

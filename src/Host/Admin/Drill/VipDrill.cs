@@ -89,7 +89,7 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
             .Where(each => each.Name == vip.Name || (vip.Together is not null && each.Together == vip.Together));
         foreach (var member in group)
         {
-            // A drill must not cause the outage that it is meant to prevent.
+            // Skip the move if the successor reports a fault, because the drill would then cause a real outage.
             if (await _verifier.FindReportedFaultAsync(member, successor) is { } known)
                 return row with { Detail = $"not moved: {known}" };
         }

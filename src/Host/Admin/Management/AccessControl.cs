@@ -15,7 +15,8 @@ internal sealed class AccessControl(PbmSettings settings)
     /// <summary>Returns the reason why the client may not run the command, or null if it may.</summary>
     public string? Authorize(Socket client, PbmCommand command)
     {
-        // Identifying a TCP client reads the kernel's whole connection table, so it is skipped where it makes no difference.
+        // Skip identifying the client if every client may run the command. Identifying a TCP client reads the kernel's whole connection
+        // table.
         if (command.Level <= settings.Others && command.Level <= settings.Remote)
             return null;
         var caller = Caller.Of(client);

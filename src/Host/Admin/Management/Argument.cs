@@ -3,7 +3,7 @@ using HaActors.PbmProtocol;
 namespace HaActors.Host.Admin.Management;
 
 /// <summary>An argument of a management command.</summary>
-/// <param name="Name">pbm completes the names of existing objects for vip, node, backend and server.</param>
+/// <param name="Name">The argument's name. For the names vip, node, backend and server, pbm offers existing objects as completions.</param>
 /// <param name="Switches">All spellings, with their dashes.</param>
 internal sealed record Argument(string Name, string Description, params string[] Switches)
 {
@@ -11,7 +11,7 @@ internal sealed record Argument(string Name, string Description, params string[]
 
     public bool IsRequired { get; init; }
 
-    /// <summary>pbm accepts this optional argument without its switch, as it does required ones.</summary>
+    /// <summary>True if pbm accepts this optional argument by position, without its switch, like a required argument.</summary>
     public bool IsPositional { get; init; }
 
     /// <summary>Proposals for completion. The first is the default; without any, the default is empty.</summary>

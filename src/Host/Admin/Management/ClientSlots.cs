@@ -6,13 +6,18 @@ internal sealed class ClientSlots
     /// <summary>Enough for the people and scripts of one site.</summary>
     public const int MaxClients = 32;
 
-    /// <summary>Unprivileged accounts on the socket file cannot take the remaining slots, so they cannot lock root out.</summary>
+    /// <summary>
+    /// The limit for unprivileged accounts on the socket file. It leaves some slots free, so that they cannot lock root out.
+    /// </summary>
     private const int MaxGuests = 24;
 
     private readonly Lock _lock = new();
     private readonly List<PbmConnection> _clients = [];
 
-    /// <summary>Returns false if all slots that this client may use are running commands. A guest evicts only guests.</summary>
+    /// <summary>
+    /// Adds a client, evicting an idle one if necessary. An unprivileged client (guest) can evict only other guests. Returns false if every
+    /// slot that the client may use is running a command.
+    /// </summary>
     public bool TryAdd(PbmConnection client)
     {
         PbmConnection? evicted = null;

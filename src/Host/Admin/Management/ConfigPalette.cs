@@ -11,7 +11,7 @@ namespace HaActors.Host.Admin.Management;
 /// <summary>The <c>config</c> commands that change the configuration, and its history.</summary>
 internal static class ConfigPalette
 {
-    // A history of 50 revisions must fit into a cluster message.
+    // Limits a revision's comment, so that a history of 50 revisions fits into a cluster message.
     private const int MaxCommentLength = 200;
 
     private static readonly Argument File = Abbreviated("file", "The configuration, as a file on this node.") with { IsPositional = true };

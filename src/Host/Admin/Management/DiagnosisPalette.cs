@@ -4,7 +4,7 @@ using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>The queries of the lb palette that explain errors and routing.</summary>
+/// <summary>The <c>lb</c> commands that explain errors and routing.</summary>
 internal static class DiagnosisPalette
 {
     public static readonly PbmCommand[] Commands =

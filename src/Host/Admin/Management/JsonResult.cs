@@ -5,7 +5,7 @@ namespace HaActors.Host.Admin.Management;
 /// <summary>The output of <c>-o json</c> for a command that returns a message rather than a table. Its properties are JSON keys.</summary>
 internal sealed record JsonResult(bool Ok, string Message)
 {
-    /// <summary>Gives a command the switch <c>-o</c>, unless it has it.</summary>
+    /// <summary>Adds the <c>-o</c> switch to a command that does not have it yet.</summary>
     public static PbmCommand AddTo(PbmCommand command) => command.Arguments.Any(argument => argument.Switches.Contains("-o"))
         ? command
         : command with { Arguments = [.. command.Arguments, Argument.Output], Handler = run => RunAsync(command, run) };
@@ -17,9 +17,10 @@ internal sealed record JsonResult(bool Ok, string Message)
         if (run.Output != "json")
             return new CommandResult(false, $"-o {run.Output}: must be table or json");
 
-        // Progress is sent as empty lines. pbm does not print them, but they stop its timeout for the first response.
+        // Replace progress messages with empty lines. pbm does not print those, but they keep it from timing out while it waits for the
+        // first response.
         var result = await command.InvokeAsync(run with { Progress = _ => run.Progress("") });
-        // Sent as progress, so that a failure also reaches standard output.
+        // Send the JSON as a progress line, so that pbm writes it to standard output even if the command failed.
         run.Progress(Rows.Line(new JsonResult(result.Ok, result.Text), RowFormat.Json));
         return result.Ok ? result with { Text = "" } : result;
     }

@@ -8,7 +8,10 @@ namespace HaActors.Host.Admin.Management;
 /// <param name="isGuest">True for an unprivileged account on the socket file.</param>
 internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGuest)
 {
-    /// <summary>Twice the longest burst, the 2,000 lines of <c>events tail</c>. A client further behind has stopped reading.</summary>
+    /// <summary>
+    /// Twice the longest burst of output, which is the 2,000 lines of <c>events tail</c>. A client that is further behind has stopped
+    /// reading.
+    /// </summary>
     private const int MaxQueuedLines = 4000;
 
     private const long Busy = long.MaxValue;
@@ -50,7 +53,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
         }
         catch (Exception e) when (IsDisconnect(e))
         {
-            // There is no client left to report it to.
+            // The client has disconnected, so the error cannot be reported.
         }
         finally
         {

@@ -44,7 +44,7 @@ internal sealed record PbmListener(Socket Socket, IDisposable? Lock) : IDisposab
 
     public void Dispose()
     {
-        // Deletes a socket's file as well.
+        // For a Unix socket, this also deletes the socket file.
         Socket.Dispose();
         Lock?.Dispose();
     }

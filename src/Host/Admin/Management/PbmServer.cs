@@ -78,7 +78,7 @@ internal sealed partial class PbmServer : IDisposable
 
     private void MovePort(IPEndPoint? endpoint)
     {
-        // Closed first, because the new address may overlap the old one.
+        // Close the old listener first, because the new address may overlap the old one.
         Interlocked.Exchange(ref _port, null)?.Dispose();
         _endpoint = null;
         try
@@ -114,7 +114,9 @@ internal sealed partial class PbmServer : IDisposable
         _ = Task.Run(() => AcceptAsync(listener.Socket));
     }
 
-    /// <summary>The node runs without the socket file if necessary: several nodes on one machine share its default path.</summary>
+    /// <summary>
+    /// A failure is not fatal, because several nodes on one machine have the same default socket path and only one can use it.
+    /// </summary>
     private void TryOpenFile(string path)
     {
         try

@@ -6,7 +6,9 @@ using Petabridge.Cmd.Host;
 
 namespace HaActors.Host.Admin.Petabridge;
 
-/// <summary>Offers one palette. Petabridge.Cmd creates an actor for each connection that uses it.</summary>
+/// <summary>
+/// Registers one group of commands (a palette) with Petabridge.Cmd, which creates an actor for each connection that uses the group.
+/// </summary>
 internal sealed class PaletteHandler(CommandPalette palette, Props props) : CommandPaletteHandler(palette)
 {
     public override Props HandlerProps => props;
@@ -17,7 +19,7 @@ internal sealed class PaletteHandler(CommandPalette palette, Props props) : Comm
         return new PaletteHandler(palette, Props.Create(() => new PaletteActor(palette, commands, node, level)));
     }
 
-    // The type of the argument builder is not publicly documented, so it is only ever inferred.
+    // Petabridge.Cmd does not document the type of its argument builder, so this code relies on type inference and never names it.
     private static CommandDefinition Define(PbmCommand command) => command.Arguments.Aggregate(
         new CommandDefinitionBuilder().WithName(command.Name).WithDescription(command.Description),
         (definition, argument) => definition.WithArgument(builder => argument.Switches.Aggregate(

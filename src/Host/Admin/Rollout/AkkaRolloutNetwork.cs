@@ -45,7 +45,7 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
             var reply = agent.Ask<byte[]>(MessageFor, timeout, abandon.Token);
             while (await Task.WhenAny(reply, Task.Delay(RetryInterval)) != reply)
             {
-                // A starting node listens before it has an agent, so the first request to a node may be lost.
+                // A starting node opens its cluster port before its rollout agent exists, so the first request to a node may be lost.
                 if (request is RolloutRequest.Ping or RolloutRequest.GetHistory)
                     agent.Tell(message, replyTo);
                 else if (!isQuery && !Members.Contains(peer))

@@ -30,7 +30,7 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
             }
             catch (RevisionException) when (bundle != history.Head.Bundle)
             {
-                // The bundles of earlier revisions are needed only for a rollback. The next commit tries to download them again.
+                // Not fatal: the files of earlier revisions are needed only for a rollback. The next commit tries to download them again.
                 break;
             }
         }

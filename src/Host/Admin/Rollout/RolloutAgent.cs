@@ -10,15 +10,17 @@ using static HaActors.Host.Admin.Rollout.RolloutRequest;
 namespace HaActors.Host.Admin.Rollout;
 
 /// <summary>
-/// This node's side of <c>config apply</c>. The node runs the latest revision that any member has committed, except during the trial of an
-/// uncommitted one. A trial is never stored, and it ends unless its coordinator renews it. All nodes therefore converge on one revision, at
-/// whichever step a coordinator fails. One per process. Thread-safe.
+/// This node's side of <c>config apply</c>. The node normally runs the latest revision that any member has committed. During a rollout it
+/// runs the uncommitted revision on trial. A trial is never stored, and it ends unless the coordinating node renews it. All nodes therefore
+/// converge on one revision, even if the coordinator fails at any step. One per process. Thread-safe.
 /// </summary>
 /// <param name="store">Null if the node has no state folder.</param>
 internal sealed class RolloutAgent(
     Reloader reloader, RevisionStore? store, IRolloutNetwork network, IRolloutNode node, NodeProblems problems, TimeProvider time)
 {
-    /// <summary>How long a trial outlives the last request of its coordinator.</summary>
+    /// <summary>
+    /// How long this node keeps running an uncommitted configuration after the last request from the rollout's coordinator.
+    /// </summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(15);
 
     // With Base64, a chunk stays below the 128,000 bytes of a cluster message.
@@ -28,7 +30,7 @@ internal sealed class RolloutAgent(
     private readonly SemaphoreSlim _changeLock = new(1, 1);
     private volatile Trial? _trial;
 
-    /// <summary>Bundles that a coordinator on this node has built and that are not stored on any node yet, by id.</summary>
+    /// <summary>Configuration bundles that this node has built as a rollout's coordinator and that no node has stored yet, by id.</summary>
     public ConcurrentDictionary<string, byte[]> Offers { get; } = [];
 
     public bool HasExpiredTrial => _trial is { } trial && time.GetElapsedTime(trial.RenewedAt) > Lease;
@@ -155,7 +157,7 @@ internal sealed class RolloutAgent(
         return new() { State = worst, Text = string.Join(", ", lost.Where(each => each.Value == worst).Select(each => each.Key)) };
     }
 
-    /// <summary>Ends any trial and runs the head of the history.</summary>
+    /// <summary>Ends any trial of an uncommitted configuration and runs the latest committed revision.</summary>
     private async Task SettleAsync()
     {
         var before = _trial?.Before;

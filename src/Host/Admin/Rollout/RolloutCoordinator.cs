@@ -32,7 +32,7 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
 internal sealed record RevisionRow(int Revision, bool Running, string Time, string Node, string By, string Comment);
 
 /// <summary>
-/// Changes the configuration of several nodes. Any node can coordinate; the reservations on the agents exclude a second
+/// Changes the configuration of several nodes. Any node can coordinate a change. It first reserves all nodes, which locks out a second
 /// coordinator. A change continues if the operator disconnects. Errors before the first step throw <see cref="RevisionException"/>.
 /// </summary>
 internal sealed class RolloutCoordinator(
@@ -93,7 +93,7 @@ internal sealed class RolloutCoordinator(
         return await RollOutAsync(history, target.Bundle, options with { AllowsRemoval = true, Comment = $"rollback to {target.Number}" });
     }
 
-    /// <summary>Has nodes validate their own files and, if all are valid, reload them.</summary>
+    /// <summary>Asks nodes to validate their own configuration files. If all files are valid, the nodes reload them.</summary>
     /// <param name="target">A node's name, "all", or empty for this node.</param>
     public async Task<CommandResult> ReloadAsync(string target, RolloutOptions options)
     {

@@ -25,7 +25,9 @@ internal abstract record RolloutRequest
     /// <summary>Reloads the node's own file, or only validates it.</summary>
     public sealed record Reload(bool IsDryRun) : RolloutRequest;
 
-    /// <summary>Returns the history, unless its head is older than <paramref name="Known"/> or the same.</summary>
+    /// <summary>
+    /// Requests the revision history. The node returns it only if its latest revision is newer than <paramref name="Known"/>.
+    /// </summary>
     public sealed record GetHistory(Revision Known) : RolloutRequest;
 
     /// <summary>Returns a part of a bundle. An empty part marks the end.</summary>
@@ -41,13 +43,13 @@ internal abstract record RolloutRequest
     /// <summary>Runs the prepared bundle for as long as the reservation lasts.</summary>
     public sealed record Activate(Guid Rollout) : RolloutRequest;
 
-    /// <summary>Returns what the node served before the rollout and does not serve now.</summary>
+    /// <summary>Requests the addresses, frontends and backends that worked on the node before the rollout and do not work now.</summary>
     public sealed record Observe(Guid Rollout) : RolloutRequest;
 
-    /// <summary>Stores the history whose head is the activated bundle.</summary>
+    /// <summary>Stores a revision history whose latest revision is the configuration that the rollout has activated.</summary>
     public sealed record Commit(Guid Rollout, RevisionHistory History) : RolloutRequest;
 
-    /// <summary>Ends the reservation. The node runs the head of its history from then on.</summary>
+    /// <summary>Ends the node's reservation for the rollout. The node then runs the latest revision in its stored history.</summary>
     public sealed record End(Guid Rollout) : RolloutRequest;
 }
 
@@ -56,7 +58,7 @@ internal sealed record RolloutResponse
 {
     public static readonly RolloutResponse Done = new();
 
-    // Even if JSON escapes every character, the response fits into a cluster message.
+    // Limits the text so that the response fits into a cluster message even if JSON escapes every character.
     private const int MaxTextLength = 16_000;
 
     /// <summary>Null on success.</summary>

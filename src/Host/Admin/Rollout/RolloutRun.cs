@@ -41,7 +41,9 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
         }
     }
 
-    /// <summary>Activates one node after the other, and watches all of them after each.</summary>
+    /// <summary>
+    /// Activates the new configuration on one node at a time. After each node, it watches all nodes for services that go down.
+    /// </summary>
     /// <param name="watch">Null skips the watch.</param>
     public async Task ActivateAsync(TimeSpan? watch)
     {
@@ -61,7 +63,8 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     {
         await RequireAsync(nodes, new Renew(Id));
         progress("Committing");
-        // The coordinator commits last. If it alone stored the revision and then failed, the change would take effect on its return.
+        // The coordinator commits last. If it were the only node to store the revision and then crashed, the change would unexpectedly take
+        // effect when it returned.
         var commit = new Commit(Id, history);
         var results = await SendAsync(nodes.Where(node => node != self), commit);
         if (results.Length == 0 || results.Any(each => each.Response.Error is null))

@@ -10,7 +10,10 @@ internal sealed class RolloutService
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    /// <summary>Repairs a missed commit. A change of the members or an expired trial is handled at the next tick.</summary>
+    /// <summary>
+    /// Every this many ticks, the node asks its peers for a newer revision in case it missed a commit. After a membership change or an
+    /// expired trial, it asks at the next tick.
+    /// </summary>
     private const int TicksPerPoll = 10;
 
     private readonly Reloader _reloader;

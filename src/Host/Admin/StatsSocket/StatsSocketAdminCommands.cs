@@ -51,7 +51,7 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
             throw new StatsSocketCommandException("A frontend name is expected.");
         if (!(await source.ReadAsync()).Lines.Any(line => line.Of("svname") == "FRONTEND" && line.Of("pxname") == words[0]))
             throw new StatsSocketCommandException("No such frontend.");
-        // Do not use the status in the statistics, which may be a second old.
+        // Query the frontend's admin state directly, because the status in the statistics may be a second old.
         var last = await source.RequiredConsole.Ask<AdminMessages.FrontendAdminState>(new AdminMessages.GetFrontendAdminState(words[0]));
         if (enable == (last.State == AdminState.Ready))
             throw new StatsSocketCommandException($"All sockets are already {(enable ? "enabled" : "disabled")}.");

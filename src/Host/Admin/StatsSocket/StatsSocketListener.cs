@@ -28,7 +28,7 @@ internal sealed record StatsSocketListener(Socket Socket, IDisposable? Lock) : I
 
     public void Dispose()
     {
-        // Deletes a socket's file as well.
+        // For a Unix socket, this also deletes the socket file.
         Socket.Dispose();
         Lock?.Dispose();
     }

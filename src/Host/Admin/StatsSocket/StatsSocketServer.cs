@@ -10,7 +10,7 @@ namespace HaActors.Host.Admin.StatsSocket;
 /// </summary>
 internal sealed class StatsSocketServer : IDisposable
 {
-    /// <summary>Concurrent connections. A tool needs one.</summary>
+    /// <summary>The limit on concurrent connections. Each tool normally needs only one.</summary>
     public const int MaxClients = 32;
 
     /// <summary>Delay before the next accept after running out of file descriptors.</summary>

@@ -45,7 +45,9 @@ internal sealed class StatsSocketServerCommands(StatsSocketContext source)
         return Reply(await Servers.RemoveAsync(backend.Name, server.Name), "Server deleted.\n");
     }
 
-    /// <summary>Scripts send this after <c>add server</c>. Here a configured check always runs.</summary>
+    /// <summary>
+    /// HAProxy scripts send <c>enable health</c> after <c>add server</c>. It has no effect here, because a configured check always runs.
+    /// </summary>
     public Task<string> EnableHealthAsync(string[] words, StatsSocketSessionState session)
     {
         var (backend, server) = FindExisting(words);

@@ -9,7 +9,7 @@ namespace HaActors.Host.Admin.Web;
 /// Protects pages without logins from DNS rebinding: a foreign site can point its own name at this address and then read the pages
 /// through an operator's browser. Browsers must therefore use a known name. Other programs may use any name. Thread-safe.
 /// </summary>
-/// <param name="named">More names, from the configuration; "*" allows all.</param>
+/// <param name="named">Additional allowed host names from the configuration; "*" allows all.</param>
 internal sealed class HostHeaderFilter(string node, ImmutableArray<string> named, EventTally tally)
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(2);

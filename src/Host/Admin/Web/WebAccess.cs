@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Admin.Web;
 
 /// <summary>
-/// The logins and tokens of one configuration. The API accepts only tokens: a browser repeats a login by itself, so another site could
-/// forge a request with it. Thread-safe.
+/// The logins and tokens of one configuration. The API accepts only tokens, because a browser resends a login automatically, which would
+/// let another site forge a request. Thread-safe.
 /// </summary>
 internal sealed class WebAccess(StatusPageSettings settings, string node, EventTally tally, ILogger logger)
 {

@@ -137,7 +137,7 @@ internal static class ActionTable
             ?? throw new KeywordException(word, "action", Entries.Where(each => each.Stages.Contains(call.Kind)));
         if (!entry.Stages.Contains(call.Kind))
             throw new FormatException($"{word}: available only in {string.Join(" and ", entry.Stages.Select(NameOf))}");
-        // Without this check, a condition after a misspelled keyword could pass as further arguments.
+        // Catch a misspelled "if" or "unless". Otherwise the condition after it could be accepted as more arguments of the action.
         if (Array.IndexOf(call.Words, "{") is > 0 and var brace && call.Words[^1] == "}")
             throw new FormatException($"{call.Words[brace - 1]} {{: expected if or unless before the condition");
         return entry.Parse(call) ?? throw new FormatException(RuleErrors.Usage(word, entry));
@@ -156,7 +156,8 @@ internal static class ActionTable
     {
         if (call.Arguments is not [var name, var text] || !HttpNames.IsToken(name))
             return null;
-        // Headers that carry the user name are removed from client requests. A header set through a variable would escape that protection.
+        // To prevent spoofing, headers that a rule sets to the user name are removed from client requests. A header set through a variable
+        // would not be recognized, so the user name must not be stored in one.
         return HttpRule.ContainsUser(text)
             ? throw new FormatException("auth_user: cannot be stored in a variable; use %[auth_user] or the condition auth-user directly")
             : new HttpAction.SetVariable(name, call.Template(text));

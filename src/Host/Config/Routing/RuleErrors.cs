@@ -28,7 +28,8 @@ internal static class RuleErrors
     /// <summary>Returns "; did you mean NAME?", or null if no name is similar.</summary>
     public static string? Suggestion(string word, IEnumerable<string> names)
     {
-        // Swapped letters and wrong case are common, but too far by edit distance in a short word.
+        // First look for a name with the same letters. Swapped letters and wrong case are common typos, but exceed the allowed edit
+        // distance in a short word.
         var nearest = names.FirstOrDefault(name => Letters(name) == Letters(word)) ?? Names.Nearest(word.Replace('_', '-'), names);
         return nearest is null ? null : $"; did you mean {nearest}?";
 

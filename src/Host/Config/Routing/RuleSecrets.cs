@@ -75,7 +75,7 @@ internal static partial class RuleSecrets
     private static IEnumerable<Range> InRule(Match[] words, bool onlyKnownSecrets, bool isResponse)
     {
         var action = words[..RuleTokenizer.FindCondition(words)];
-        // Every client receives the headers of a response, so these are public unless their name says otherwise.
+        // The headers of a "return" action go to every client, so show their values unless the header name indicates a secret.
         if (action is [{ Value: "return" }, ..])
         {
             return from at in Enumerable.Range(0, Math.Max(action.Length - 2, 0))

@@ -57,7 +57,8 @@ internal static class ConfigTree
         }
         catch (Exception e) when (e is HoconException or HoconParserException or FormatException or InvalidCastException)
         {
-            // Strips Hocon 2.0.4's suffix: its path contains the value if '=' was forgotten, and its line number ignores includes.
+            // Strips the path and line number that Hocon 2.0.4 appends to its message. The path contains the value if '=' was forgotten,
+            // and the line number ignores includes.
             errors.Add(SyntaxError(text, (e as HoconParserException)?.LineNumber ?? 0, e.Message.Split(" At path '")[0]));
             return null;
         }

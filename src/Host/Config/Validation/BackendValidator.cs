@@ -75,7 +75,8 @@ internal sealed class BackendValidator(ConfigValidationContext context)
                 continue;
             var last = context.Services.Backends.FirstOrDefault(b => b.Name == all[^1].Backend);
             var target = last?.Servers.FirstOrDefault(s => s.Name == all[^1].Server);
-            // If the chain breaks further on, the error is reported for the server that breaks it.
+            // Report a missing server only if this server tracks it directly. Otherwise the error is reported for the server further along
+            // the chain.
             if (target is null && all.Length == 1)
             {
                 context.Fail(PathOf(backend, server, "track"), $"{track.Backend}/{track.Server}", "must be a server of a backend");

@@ -78,7 +78,7 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
                 $"must be roundrobin, random or source: frontend {frontend.Name} has mode kernel");
         }
 
-        // Proxy frontends may use the same backend.
+        // Allow the proxy-only keys if a frontend in another mode uses the same backend.
         var isShared = All.Any(other => other.Kernel is null && other.Serves(backend.Name));
         foreach (var key in isShared ? [] : BackendKeys)
             context.RejectIfSet($"{path}.{key}", rule);

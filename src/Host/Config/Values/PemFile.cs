@@ -49,7 +49,7 @@ internal static class PemFile
     /// <summary>The text of a file; null after an error.</summary>
     public static string? Text(ConfigReadContext reading, ConfigScalar file)
     {
-        // Rented, because a site may have thousands of files, and each new buffer of this size would go to the large object heap.
+        // Use a pooled buffer: a site may have thousands of files, and each new buffer of this size would go to the large object heap.
         var text = ArrayPool<char>.Shared.Rent(MaxFileSize);
         var length = MaxFileSize;
         try
@@ -66,7 +66,7 @@ internal static class PemFile
         }
         finally
         {
-            // The text may be a private key.
+            // Erase the buffer before returning it to the pool, because it may hold a private key.
             text.AsSpan(0, length).Clear();
             ArrayPool<char>.Shared.Return(text);
         }

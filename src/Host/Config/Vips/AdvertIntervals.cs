@@ -14,7 +14,8 @@ internal static class AdvertIntervals
     // adverts than 13 VIPs at the default of 50 ms.
     private static readonly TimeSpan ThrottledVrrp3 = TimeSpan.FromSeconds(1);
 
-    // 32 VIPs send 640 adverts per second. At 5,000, the queues of three busy machines overflowed and Backups took over from live owners.
+    // Above this number of VIPs, the default advert interval is increased. 32 VIPs send 640 adverts per second. At 5,000 per second, the
+    // queues of three busy machines overflowed and Backups took over from live owners.
     private const int MaxVipsAtDefault = 32;
 
     /// <summary>RFC 9568 section 5.2.7: Max Advertise Interval has 12 bits of centiseconds.</summary>

@@ -46,7 +46,7 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
 
     private async Task ScramAsync(CancellationToken cancel)
     {
-        // The user is in the startup message. The server ignores a name here.
+        // The SCRAM user name is empty, because the server ignores it and uses the name from the startup message.
         var scram = new ScramSha256("", password);
         var first = Encoding.ASCII.GetBytes(scram.ClientFirst);
         var length = new byte[4];

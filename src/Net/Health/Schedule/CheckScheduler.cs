@@ -17,7 +17,7 @@ public sealed class CheckScheduler : ICheckScheduler
     private const long MinUnchangedReportInterval = 10_000;
     private const long UnchangedReportSpacing = 25;
 
-    // Covers 33 s, which is longer than most intervals.
+    // With this many slots the timer wheel covers 33 s, which is longer than most check intervals.
     private const int WheelSlots = 4096;
 
     private readonly ConcurrentQueue<Action> _changes = new();
@@ -45,8 +45,9 @@ public sealed class CheckScheduler : ICheckScheduler
     public long Probes { get; internal set; }
 
     /// <summary>
-    /// Milliseconds after which a check with an unchanged result reports the duration of its last probe. It is ten seconds, or longer to
-    /// keep the total at forty reports a second, because each report passes through much of the node.
+    /// How often a check whose result has not changed reports the duration of its last probe, in milliseconds. The interval is ten seconds,
+    /// or longer if all checks together would exceed forty reports a second. Reports are expensive, because each passes through several
+    /// actors.
     /// </summary>
     internal long UnchangedReportInterval => Math.Max(MinUnchangedReportInterval, _all.Count * UnchangedReportSpacing);
 

@@ -17,7 +17,8 @@ internal sealed class ConnectSocketPool(Epoll epoll) : IDisposable
 {
     private const int MaxPending = 256;
 
-    // The number of concurrent probes at ten thousand checks a second, if servers respond within 100 ms.
+    // The limit on idle sockets. It equals the number of concurrent probes at ten thousand checks a second, if servers respond within 100
+    // ms.
     private const int MaxIdle = 1024;
 
     private readonly List<ConnectSocket?> _all = [];

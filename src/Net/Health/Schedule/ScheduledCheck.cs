@@ -15,8 +15,8 @@ namespace HaActors.Net.Health.Schedule;
 internal abstract class ScheduledCheck(
     CheckScheduler scheduler, CheckSettings check, CheckStart start, Action<CheckReport> onReport) : WheelTimer, IScheduledCheck
 {
-    // A probe may be delayed by a hundredth of its interval to share a wake-up, which costs as much as a probe. With more slack, too many
-    // probes of a large site would start together.
+    // A probe may be delayed by a hundredth of its interval, so that several probes share one thread wake-up. A wake-up costs as much as a
+    // probe. With longer delays, too many probes of a large site would start together.
     private const int SlackDivisor = 100;
     private const long MaxSlack = 64;
 
@@ -137,8 +137,8 @@ internal abstract class ScheduledCheck(
         _last = check.Status == CheckStatus.Enabled ? result : result with { Detail = WithForcedStatus(result.Detail) };
         var interval = NextInterval();
         _due += interval;
-        // After a delay of more than one interval, such as a host pause, keep the phase. Otherwise all checks would resume at the same
-        // moment.
+        // After a delay of more than one interval, such as a host pause, keep this check's offset within the interval. Otherwise all checks
+        // would resume at the same moment.
         if (scheduler.Now - _due >= interval)
             _due = scheduler.Now - ((scheduler.Now - _due) % interval);
         _interval = interval;

@@ -28,7 +28,7 @@ internal sealed class TaskCheck : ScheduledCheck
     {
         if (_isBusy)
         {
-            // The previous probe is still running, and has already been counted.
+            // The previous probe has timed out but is still running, so this probe cannot start and fails too.
             Fail();
             return;
         }

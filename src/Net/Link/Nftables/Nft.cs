@@ -54,7 +54,7 @@ internal sealed class Nft(bool owns = true) : IDisposable
         error = "nftables is not installed";
         if (_library is not null || !NftLibrary.IsInstalled)
             return _library is not null;
-        // The library would print "Operation not permitted" to standard error for every command.
+        // Fail early, because libnftables would print "Operation not permitted" to standard error for every command.
         error = "the process lacks CAP_NET_ADMIN";
         if (!_isPermitted)
             return false;

@@ -8,7 +8,7 @@ namespace HaActors.Net.Native.Network;
 /// </summary>
 internal static unsafe class PcapCalls
 {
-    // In SharpPcap's order, so that both load the same library.
+    // The library names in the order in which SharpPcap tries them, so that this class and SharpPcap load the same library.
     private static readonly string[] Names = ["libpcap.so", "libpcap.so.0", "libpcap.so.0.8", "libpcap.so.1"];
 
     private static readonly nint Library = Load();

@@ -38,7 +38,7 @@ internal static unsafe partial class Sockets
     private const int BindAddressNoPort = 24;   // IP_BIND_ADDRESS_NO_PORT
     private const nuint OutQueue = 0x5411;      // SIOCOUTQ = TIOCOUTQ, include/uapi/asm-generic/ioctls.h
 
-    // The kernel lowers it to net.core.somaxconn.
+    // The requested backlog. The kernel caps it at net.core.somaxconn.
     private const int Backlog = ushort.MaxValue;
 
     /// <summary>Opens a TCP socket. Returns a negative value and sets errno on failure.</summary>

@@ -75,7 +75,7 @@ internal static unsafe partial class OpenSsl
     /// <param name="version">As on the wire: 0x0303 for TLS 1.2, 0x0304 for 1.3.</param>
     public static void SetMinimumVersion(nint context, int version) => _ = SSL_CTX_ctrl(context, SetMinProtoVersion, version, null);
 
-    /// <summary>Sessions are stored in tickets held by the client instead.</summary>
+    /// <summary>Turns off OpenSSL's session cache. Sessions are resumed from tickets, which the client stores.</summary>
     public static void DisableSessionCache(nint context) => _ = SSL_CTX_ctrl(context, SetSessionCacheMode, 0, null);
 
     /// <returns>Null on success, otherwise OpenSSL's reason.</returns>

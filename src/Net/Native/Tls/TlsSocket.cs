@@ -80,7 +80,7 @@ internal unsafe partial struct TlsSocket
         return sent;
     }
 
-    // OpenSSL asks for the end of file to tell a missing close_notify from a socket error.
+    // OpenSSL queries the end-of-file state to distinguish a missing close_notify from a socket error.
     [UnmanagedCallersOnly]
     private static nint OnControl(nint bio, int command, nint number, void* pointer) =>
         command == Flush || (command == AskEndOfFile && Of(bio)->_hasEnded) ? 1 : 0;

@@ -16,8 +16,8 @@ internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(lo
     // and stall all others.
     private const int InitialWindow = 1 << 30;
 
-    // How long the server must have been silent before a cancelled request retires the connection. An earlier cancellation does not
-    // indicate a dead server, and must not force other clients onto a new connection.
+    // A cancelled request stops further use of the connection only if the server has been silent for this long. An earlier cancellation
+    // does not indicate a dead server, and must not force other clients onto a new connection.
     private const long MinSilenceMilliseconds = 250;
 
     private ServerConnection _socket = null!;
@@ -88,8 +88,8 @@ internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(lo
     public override void Remove(Http2Stream stream)
     {
         base.Remove(stream);
-        // A client gave up waiting and nothing has arrived on any stream. The server may have vanished, which the kernel takes minutes to
-        // detect.
+        // Stop using the connection if a client gave up waiting and nothing has arrived on any stream. The server may have vanished, which
+        // the kernel takes minutes to detect.
         _isRetired |= !stream.HasHead && !stream.IsWebSocketDenied && Loop.Now - _silentSince >= MinSilenceMilliseconds;
         if (StreamCount == 0 && _isRetired)
             Output.Clear();

@@ -13,7 +13,7 @@ namespace HaActors.Net.Proxy.Backends;
 /// </summary>
 internal sealed class LoopBackend(EventLoop loop, string name)
 {
-    // Another loop may take a slot that appeared to be free.
+    // Picking a server is retried, because another event loop may take a connection slot that appeared to be free.
     private const int MaxPickAttempts = 4;
 
     private readonly Dictionary<string, LoopServer> _known = [];
@@ -245,7 +245,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         if (target < 0)
             return false;
         var there = server.Load.Locals[target]!;
-        // Posted even to this loop, because the session that releases the slot is still ending.
+        // Post the handover even if the waiter is on this event loop, because the session that releases the slot has not finished closing.
         there.Backend.Loop.Post(there.GrantSlotCallback);
         return true;
     }

@@ -58,7 +58,7 @@ internal static class HaproxyMetrics
             foreach (var (metric, column, unit) in Metrics.Where(each => owner == "backend" || each.Column is not ("act" or "bck")))
                 Add(text, $"haproxy_{owner}_{metric}", $"Column {column} of HAProxy's statistics.", ColumnSamples(own, column, unit));
 
-            // A frontend is only up or down. A server has more states, as do its checks.
+            // A frontend has only the states up and down. Servers and their checks have more states.
             text.Gauge(
                 $"haproxy_{owner}_status",
                 "1 for the current state.",

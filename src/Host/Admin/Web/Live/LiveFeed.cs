@@ -57,7 +57,7 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
             Viewers++;
             if (_isPolling)
                 return true;
-            // The frame left from earlier viewers is stale.
+            // Discard the last frame, which is from when the page last had viewers and is stale.
             (_isPolling, _frame) = (true, null);
         }
 

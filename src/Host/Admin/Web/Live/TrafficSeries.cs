@@ -13,7 +13,9 @@ internal sealed record TrafficSeries(ImmutableArray<long> Counts, ImmutableArray
 {
     private const int MaxPoints = 120;
 
-    /// <summary>At this step a full series covers an hour, and each new point replaces the oldest.</summary>
+    /// <summary>
+    /// The maximum number of samples per point. At this resolution a full series covers an hour, and each new point replaces the oldest.
+    /// </summary>
     private static readonly int MaxStep = (int)(TimeSpan.FromHours(1) / TrafficHistory.Interval / MaxPoints);
 
     /// <summary>A series without samples.</summary>
