@@ -8,7 +8,7 @@ internal static class Machine
 {
     private const int IdleField = 4;        // index in the first line of /proc/stat (proc_stat(5)); the name is field 0
     private const int WaitingField = 5;
-    private const double MinIdleShare = 0.95;  // of all processors
+    private const double MinIdleShare = 0.95;  // idle fraction of the total CPU time
 
     private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);

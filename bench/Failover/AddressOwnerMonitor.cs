@@ -15,7 +15,7 @@ namespace HaActors.Bench.Failover;
 /// </summary>
 internal sealed class AddressOwnerMonitor : IDisposable
 {
-    private const long PollNanoseconds = 50_000_000;        // between checks of the stop flag
+    private const long PollNanoseconds = 50_000_000;        // time between checks of the stop flag
 
     private readonly WireAddress _address;
     private readonly Dictionary<string, HostState> _hosts;

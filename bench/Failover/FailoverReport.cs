@@ -18,7 +18,7 @@ internal static class FailoverReport
 
     private static readonly string[] Losses = ["host loss", "SIGKILL", "SIGTERM", "planned move", "drain"];
 
-    private const double HostLossTarget = 60;       // ms, with the defaults of each protocol
+    private const double HostLossTarget = 60;       // in milliseconds, with each protocol's default timing
     private const double DeathTarget = 35;
     private const double AddressGoneTarget = 2000;  // ms after SIGKILL
 

@@ -6,7 +6,7 @@ namespace HaActors.Lab.Scenarios;
 /// <param name="Interval">The advert interval.</param>
 public sealed record ChaosVip(string Description, string Settings, TimeSpan Interval)
 {
-    private static readonly TimeSpan DefaultInterval = TimeSpan.FromMilliseconds(50);     // advert-interval = auto of vrrp3
+    private static readonly TimeSpan DefaultInterval = TimeSpan.FromMilliseconds(50);     // the default advert interval for VRRP version 3
 
     /// <summary>In the order of the lab's addresses. The first two use the lab's defaults, and keepalived joins the first.</summary>
     public static IReadOnlyList<ChaosVip> All { get; } =

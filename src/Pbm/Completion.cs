@@ -8,7 +8,7 @@ internal static class Completion
     /// <summary>Queries the node for the possible values of an argument, such as VIP names.</summary>
     public delegate Task<IReadOnlyList<string>> NameProvider(string argument);
 
-    /// <param name="builtIns">Built-in commands, which are not palettes.</param>
+    /// <param name="builtIns">The client's built-in commands, which do not belong to any of the node's command groups (palettes).</param>
     /// <param name="line">Text up to the cursor.</param>
     /// <returns>The sorted completions for the last word of the line.</returns>
     public static async Task<IReadOnlyList<string>> FindAsync(

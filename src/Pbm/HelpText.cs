@@ -5,7 +5,7 @@ namespace HaActors.Pbm;
 /// <summary>Prints help for a node's commands.</summary>
 internal static class HelpText
 {
-    /// <param name="about">Nothing, a palette, or a palette and one of its commands.</param>
+    /// <param name="about">The help topic: empty, the name of a command group, or a group and one of its commands.</param>
     /// <returns>A value of ExitStatus.</returns>
     public static int Print(IReadOnlyList<PaletteHelp> palettes, IReadOnlyList<string> about, TextWriter output, TextWriter error)
     {

@@ -13,7 +13,7 @@ internal static class InstalledCommands
     /// <returns>Null if the program is not installed or is too old.</returns>
     public static async Task<IReadOnlyList<PaletteHelp>?> ReadAsync()
     {
-        // Process.Start would also search the working directory.
+        // Search PATH here, because Process.Start would also search the working directory.
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Where(Path.IsPathRooted)
             .Prepend(Path.Combine(AppContext.BaseDirectory, "..", Program))
             .Prepend(AppContext.BaseDirectory);

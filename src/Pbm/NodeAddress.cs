@@ -19,7 +19,7 @@ internal sealed record NodeAddress(string Text, params EndPoint[] Places)
         ? new(DefaultFile, new UnixDomainSocketEndPoint(DefaultFile), DefaultPort)
         : new("127.0.0.1:9110", DefaultPort);
 
-    /// <summary>Palette names contain neither a colon nor a slash.</summary>
+    /// <summary>The first word of a command never contains a colon or a slash, so a word that does is an address.</summary>
     public static bool LooksLikeAddress(string word) => word.Contains(':') || word.Contains('/');
 
     /// <summary>HOST:PORT, with brackets around an IPv6 address, or the path of a socket file.</summary>

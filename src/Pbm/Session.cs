@@ -54,7 +54,7 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
         if (words.Count < 2 || words[1].StartsWith('-'))
         {
             var palettes = await GetPalettesAsync().ConfigureAwait(false);
-            // The only command of a palette needs no name.
+            // If a command group has only one command, the user may omit the command's name.
             if (palettes.FirstOrDefault(palette => palette.Name == words[0]) is not { Commands: [var only] })
             {
                 HelpText.Print(palettes, [words[0]], error, error);
@@ -105,7 +105,7 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
         }
     }
 
-    /// <summary>Prefers the node's commands, because it may run another version than the installed one.</summary>
+    /// <summary>Prefers the command list of the running node, because its version may differ from that of the installed program.</summary>
     private async Task<IReadOnlyList<PaletteHelp>> GetPalettesForHelpAsync()
     {
         try

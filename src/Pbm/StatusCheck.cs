@@ -14,7 +14,8 @@ internal static class StatusCheck
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
     /// <summary>
-    /// Whether the command is a status check, even a malformed one: a monitor would read pbm's usual exit status 2 as critical.
+    /// True if the command is a status check, even a malformed one. Malformed checks count because Nagios would read pbm's exit status 2
+    /// for usage errors as critical.
     /// </summary>
     public static bool IsRequested(IReadOnlyList<string> words) =>
         words is ["status", ..]

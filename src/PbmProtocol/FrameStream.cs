@@ -7,10 +7,10 @@ namespace HaActors.PbmProtocol;
 /// <summary>Reads and writes frames: a 4-byte big-endian length, then that many bytes of UTF-8 JSON.</summary>
 public sealed class FrameStream(Stream stream) : IDisposable
 {
-    /// <summary>Command lines are far shorter than this. It matches Linux's MAX_ARG_STRLEN, 128 KiB.</summary>
+    /// <summary>The limit on a request, equal to Linux's MAX_ARG_STRLEN of 128 KiB. Real command lines are far shorter.</summary>
     public const int MaxRequestBytes = 128 * 1024;
 
-    /// <summary>A table of 10000 servers is about 1 MiB.</summary>
+    /// <summary>The limit on a response. A table of 10000 servers is about 1 MiB.</summary>
     public const int MaxResponseBytes = 16 * 1024 * 1024;
 
     private const int HeaderLength = 4;

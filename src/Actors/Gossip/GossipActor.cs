@@ -33,7 +33,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         new(backend => backend.Backend, (before, now) => now.IsEquivalentTo(before));
     private readonly Dictionary<string, IActorRef> _reportSenders = [];      // the sender of each node's last report
     private ClusterSnapshot? _published;
-    private Plan _offered = Plan.None;      // the latest plan that the majority's leader has not endorsed yet
+    private Plan _offered = Plan.None;      // the latest plan that the majority's leader has not adopted yet
     private int _unchangedRounds;
     private long _version;
 

@@ -38,7 +38,7 @@ internal sealed class ServerCheck(
     private DateTimeOffset _since = services.HealthStates.Get(backend.Name, server)?.Since ?? services.Time.GetUtcNow();
     private long _generation;
     private long _failedBefore;
-    private bool _isAssumed;    // The own state comes from init-state and no check has confirmed it.
+    private bool _isAssumed;    // True while the server's state is assumed from init-state and no check has confirmed it.
 
     public ServerSettings Server => server;
 

@@ -74,7 +74,7 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
     public bool IsUsable => State.IsUsable();
 
     /// <summary>
-    /// Converts a "no new sessions" result to a failure unless the server was up. From a server that was up, the response means that it is
+    /// Converts a "no new sessions" result to a failure if the server was down. From a server that was up, the response means that it is
     /// stopping. From a server that was down, it may mean that the service is not deployed yet (HAProxy configuration manual,
     /// <c>disable-on-404</c>).
     /// </summary>

@@ -18,7 +18,7 @@ internal sealed class RouteState(ProviderSettings provider)
 
     private bool _isOwner;
     private bool _isVerified;           // a query has succeeded since the takeover
-    private bool _isQueryWanted = true; // something has happened since the last query began
+    private bool _isQueryWanted = true; // an event since the last query began calls for another query
     private bool _isSuspect;            // another node may have claimed the address since the last successful query began
     private bool _isElsewhere;          // the last call found the address not routed to this node
     private ClaimProgress _claim;

@@ -22,7 +22,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
 
     private bool _watchesWritable;
     private bool _isCorked;        // the kernel is holding bytes back to send them with more data or the FIN
-    private bool _awaitsFirstTlsData;   // from a client; the read that returns it also completes the handshake
+    private bool _awaitsFirstTlsData;   // set for a TLS client until its first data, whose read also completes the handshake
     private bool _hasSentCloseNotify;
     private nint _tls;          // 0 without TLS
     private TlsSocket* _tlsSocket;      // valid while _tls is not 0
@@ -249,7 +249,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// </summary>
     public bool PollSendProgress()
     {
-        // A stream shares the send queue with other streams.
+        // An HTTP/2 stream shares the socket's send queue with other streams, so the queue says nothing about its own progress.
         if (_stream is not null)
             return false;
         var before = Undelivered;
@@ -334,8 +334,8 @@ internal unsafe class Connection(EventLoop loop, uint token)
     }
 
     /// <summary>
-    /// Reads the first application data. If the request has arrived, TLS 1.3 session tickets are held back to share a packet with the
-    /// response.
+    /// Reads the first application data from a TLS client. If the request has already arrived, the TLS 1.3 session tickets are held back,
+    /// so that they share a packet with the response.
     /// </summary>
     private TlsResult ReadFirstTlsData(byte* buffer, int size, out int received)
     {
@@ -369,7 +369,8 @@ internal unsafe class Connection(EventLoop loop, uint token)
         return result == TlsResult.Ended ? 0 : Fail(result);
     }
 
-    // OpenSSL writes one record per call regardless of socket space, but callers treat a short send as a full socket.
+    // Sends records until the data is sent or the socket is full. OpenSSL writes only one record per call, and callers would mistake such a
+    // short send for a full socket.
     private int SendTls(byte* buffer, int size, bool holdsBack)
     {
         var all = 0;

@@ -100,7 +100,8 @@ public sealed class DataPlane : IDataPlane
             HttpFrontend?[] http = [.. _loops.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
             ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Of(frontend, loop))];
             var added = OpenMissingBinds(frontend);
-            // A reload may give one frontend's port to another. The sockets move with their queues and pending handshakes.
+            // A reload may give one frontend's port to another frontend. The listening sockets are then moved, so that their accept queues
+            // and pending handshakes survive.
             var taken = (from former in _frontends.Values
                          where former != shared
                          from endpoint in former.Binds.Keys.Intersect(frontend.Binds)
@@ -262,7 +263,7 @@ public sealed class DataPlane : IDataPlane
         {
             if (_disposed || !_frontends.TryGetValue(query.Frontend, out var shared))
                 return [new RouteStep("result", $"The connection is refused, because frontend {query.Frontend} is not open.")];
-            // The task carries an exception to the caller, where it cannot stop the loop.
+            // Run the trace as a task, so that an exception reaches the caller instead of stopping the event loop.
             var trace = new Task<ImmutableArray<RouteStep>>(new RouteTracer(_loops[0], shared.Loops[0], query).Trace);
             _loops[0].Post(_ => trace.RunSynchronously(TaskScheduler.Default));
             return trace.WaitAsync(ChangeTimeout).GetAwaiter().GetResult();
@@ -389,7 +390,7 @@ public sealed class DataPlane : IDataPlane
     /// </summary>
     internal void OnEveryLoop(Action<EventLoop, int> change)
     {
-        // Not disposed, because a loop may still signal it after the timeout.
+        // The countdown is never disposed, because an event loop may still signal it after the wait has timed out.
         var done = new CountdownEvent(_loops.Length);
         PostToEveryLoop((loop, i) =>
         {

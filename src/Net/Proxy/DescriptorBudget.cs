@@ -11,10 +11,11 @@ internal sealed class DescriptorBudget(int limit, int loops)
     // Descriptors that are open before the first client: 182 were measured on two processors in a single-node cluster.
     private const int BaselineDescriptors = 200;
 
-    // Pipes save a copy for bulk transfers. Each uses a megabyte of kernel memory.
+    // The limit on splice pipes. A pipe saves a copy in bulk transfers, but uses a megabyte of kernel memory.
     private const int MaxPipes = 256;
 
-    // Descriptors kept free for health checks, operators and other nodes. Spare, below, is the share for pipes and idle connections.
+    // Reserve is the number of descriptors kept free for health checks, operators and other nodes. Spare is the number for pipes and for
+    // idle server connections.
     private int Reserve => limit / 10;
     private int Spare => limit / 16;
 

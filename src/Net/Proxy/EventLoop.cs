@@ -42,7 +42,8 @@ internal sealed class EventLoop
     private const int KindBits = 3;
     private const int MaxLoops = 64;
 
-    // Outgoing client frames are batched while events keep arriving, but for at most this many events of about 10 µs each.
+    // Outgoing HTTP/2 frames for clients are batched while events keep arriving, but are flushed after at most this many events. Each event
+    // takes about 10 µs.
     private const int EventsPerFlush = 32;
 
     private readonly ConcurrentQueue<Action<EventLoop>> _changes = new();
@@ -55,9 +56,11 @@ internal sealed class EventLoop
     private readonly ConcurrentDictionary<string, LoopBackend> _backends = [];
     private List<IResumable> _yielded = [];
     private List<IResumable> _resumed = [];
-    // Coalesces from five events per batch on. Up to four may be the requests of a single client that is waiting for its responses.
+    // Wait for more events only if batches average at least five. Up to four events may come from a single client, which would only be
+    // delayed.
     private EventCoalescer _coalescer = new(minBatchSize: 5);
-    // Used while outgoing frames are held back. The threshold is one lower, because one of the requests already has its response.
+    // The coalescer for times when outgoing HTTP/2 frames are held back. Its threshold is one lower, because one of the client's requests
+    // already has its response.
     private EventCoalescer _responseCoalescer = new(minBatchSize: 4);
     private readonly Lock _stopLock = new();    // never taken by a loop
     private bool _isStopped;
@@ -289,7 +292,8 @@ internal sealed class EventLoop
     {
         if (_yielded.Count > 0)
             return Epoll.Wait(0);
-        // The event rate while frames are held back does not predict the rate at other times, so each is tracked separately.
+        // Use a separate coalescer while outgoing HTTP/2 frames are held back, because the event rate then differs from the rate at other
+        // times.
         var holdsBack = Streams.HasPendingFlush;
         ref var coalescer = ref holdsBack ? ref _responseCoalescer : ref _coalescer;
         var count = coalescer.IsCoalescing ? Epoll.Gather() : Epoll.Wait(holdsBack ? 0 : Wheel.TimeoutMilliseconds(Now));

@@ -16,8 +16,9 @@ internal sealed unsafe class Pump
     // The consecutive reads before yielding to other sessions.
     private const int TurnsBeforeYield = 8;
 
-    // The consecutive full reads after which a source counts as bulk. Two splices cost about as much as copying a 16 kB buffer, and one
-    // full buffer may still be a short response. A long enough body of known length is bulk from the start.
+    // A source counts as a bulk transfer, and is spliced, after this many consecutive reads that fill the buffer. One full read is not
+    // enough: it may be a short response, and the two splice calls cost about as much as copying a 16 kB buffer. A long body of known
+    // length is spliced from the start.
     private const int BulkAfterFullReads = 2;
 
     // Below MinSpliceLength, splicing costs more than copying. A splice that moves less than MinSpliceResult was not worth its two calls.
@@ -240,7 +241,8 @@ internal sealed unsafe class Pump
     private void Copy()
     {
         var input = Memory.Input;
-        // Request one byte more than the body has. A short read then proves that nothing follows, which saves the next reader a call.
+        // Request one byte more than the body has. A short read then proves that nothing follows, which saves a system call before the next
+        // message.
         var max = _kind == BodyKind.Length ? (int)Math.Min(_remaining + 1, Memory.BufferSize) : Memory.BufferSize;
         var received = _source.Receive(input, max);
         if (received <= 0)
@@ -257,7 +259,8 @@ internal sealed unsafe class Pump
             Replay?.Record(input - LoopMemory.BufferMargin + start, length);
         if ((length == 0 && !(_allRead && Encoder is not null)) || IsDone)
             return;
-        // A full read rarely drains the source. Holding its bytes back lets the kernel build segments of up to 64 kB instead of 16 kB.
+        // After a read that filled the buffer, more data usually follows. Sending with MSG_MORE lets the kernel build segments of up to 64
+        // kB instead of 16 kB.
         _promisedMore = _fullReads > 0 && !_allRead && Encoder is null;
         Deliver(input - LoopMemory.BufferMargin + start, length, isEnd, _promisedMore);
     }

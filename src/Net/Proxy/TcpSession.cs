@@ -46,8 +46,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
     private readonly Tunnel _tunnel;
     private Phase _phase;
 
-    // The client authentication policy for the server name that selected the backend. It differs from the handshake's policy if the
-    // ClientHello was too late or too large to inspect.
+    // The client authentication policy for the server name that selected the backend. It differs from the policy of the TLS handshake if
+    // the ClientHello arrived too late or was too large to be inspected.
     private ClientAuthPolicy? _routedPolicy;
     private long _deadline;     // the deadline of every phase except Relaying
 
@@ -144,7 +144,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
                 End(failure);
                 break;
             case Phase.Connecting when _exchange.State == ExchangeState.Queued && !Client.IsRegistered:
-                // Otherwise a client that disconnects while queued would go unnoticed.
+                // Watch the client's socket while the session is queued, or a disconnect would go unnoticed.
                 if (!Client.TryRegister())
                     End(SessionOutcome.NoResources);
                 break;
@@ -294,12 +294,13 @@ internal sealed class TcpSession : Session, IExchangeOwner
         var server = _exchange.Connection!;
         Client.LastActive = Loop.Now;
         _tunnel.Begin();
-        // The request has usually arrived by now. Reading it before registering the client saves one event per session.
+        // The client's first data has usually arrived by now. Reading it before the socket is registered with epoll saves one event per
+        // session.
         Process();
         if (_phase != Phase.Relaying || _exchange.Connection is null)
             return;
-        // The last ACK of the TCP handshake is delayed to travel with the client's first bytes. If there are none, the server may send
-        // first, and may hold back its second segment until the first is acknowledged (Nagle's algorithm).
+        // The final ACK of the TCP handshake is normally delayed, to be sent with the client's first bytes. If there are none, send it now:
+        // the server may send first, and may hold back its second segment until the first is acknowledged (Nagle's algorithm).
         server.QuickAck();
         if (!Client.IsRegistered && !Client.TryRegister())
             End(SessionOutcome.NoResources);
@@ -323,7 +324,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Loop.Wheel.Cancel(this);
         if (_phase == Phase.Relaying)
         {
-            // A reset after a response is a normal way to close.
+            // Count a reset as a server error only if the server sent nothing. A reset after a response is a normal way to close.
             if (outcome == SessionOutcome.ServerReset && BytesOut == 0)
                 _exchange.Server!.RecordConnectionError();
             else if (!abort)

@@ -14,7 +14,7 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
     // After a server failure, the interval for checking whether the client has received all data and can be reset.
     private const long DrainPollMilliseconds = 100;
 
-    // Chromium waits this long for the reply to its WebSocket Close frame.
+    // How long a WebSocket client's end of stream is held back from the server. Chromium waits this long for the reply to its Close frame.
     private const long CloseDelayMilliseconds = 2000;
 
     private SessionOutcome? _firstClosed;     // set when one direction has closed
@@ -33,7 +33,8 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
         : exchange.TunnelTimeout() == 0 ? Math.Min(ClientDeadline, ServerDeadline)
         : Math.Max(Session.Client.LastActive, exchange.Connection!.LastActive) + exchange.TunnelTimeout();
 
-    // A side's timeout runs while data is waiting to be sent to it, or while it could send and the other side is not blocking it.
+    // The client's timeout runs while data is waiting to be sent to the client, or while the client could send and the server is not
+    // blocking it. The server's timeout works the same way.
     private long ClientDeadline =>
         down.IsBlocked || (!up.IsDone && !up.IsBlocked) ? Session.Client.LastActive + Session.Frontend.ClientTimeout : long.MaxValue;
 
@@ -72,7 +73,7 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
             upward = DrainFailed(client, up);
         CountBytes();
 
-        // A side that no longer accepts data may still have data to send.
+        // End only when both directions are done or a read has failed. After a failed write, that side may still have data to send.
         if ((up.IsDone && down.IsDone) || upward == PumpState.SourceBroken || downward == PumpState.SourceBroken)
         {
             return upward == PumpState.SourceBroken || downward == PumpState.SinkBroken ? SessionOutcome.ClientReset
@@ -139,8 +140,8 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
         if (_firstClosed is not null)
             return;
         _firstClosed = first;
-        // A browser ends its stream together with its WebSocket Close frame, to which an HTTP/1 server must reply. Many servers treat a FIN
-        // as a disconnect and send nothing more, so delay it.
+        // A browser ends its HTTP/2 stream together with its WebSocket Close frame, to which the HTTP/1 server must reply. Many servers
+        // treat a FIN as a disconnect and send nothing more, so delay the FIN.
         if (first == SessionOutcome.ClientClosed && Session.Client.IsStream && !sink.IsStream)
             _serverShutdownAt = Session.Client.Loop.Now + CloseDelayMilliseconds;
         else

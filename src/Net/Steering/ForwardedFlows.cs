@@ -35,7 +35,7 @@ internal static class ForwardedFlows
 
     private static void Visit(TrackedConnections.Visitor visitor)
     {
-        // A dump would load the connection tracking modules on a machine that does not use them.
+        // Skip the query if no connections are tracked, because it would load the conntrack modules on a machine that does not use them.
         if (!SystemSettings.Has(TrackedCount) || SystemSettings.Read(TrackedCount) == 0)
             return;
         try

@@ -240,7 +240,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
                 _states.Add(state);
         }
 
-        // Update the guard first. Removing an address that was never added is harmless.
+        // Tell the crash guard about the addresses before adding them. If the process dies in between, removing a missing address is
+        // harmless.
         _kept[vip.Name] = vip;
         UpdateCrashGuard();
         foreach (var address in MovableAddresses(vip))
@@ -288,7 +289,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     {
         if (_isUnsupported || InterfaceInfo.Find(vip.Interface) is not { } info)
             return false;
-        // A provider's network does not deliver forwarded packets. A reset is better for the client than a connection that hangs.
+        // A hosting provider's network does not deliver forwarded packets, so do not redirect without a handover interface. A reset is
+        // better for the client than a connection that hangs.
         if (vip is { Provider: not null, HandoverInterface: null })
             return false;
         _redirects.Register(vip, info.Index);

@@ -19,7 +19,8 @@ internal sealed class LoopbackAddresses : IDisposable
     private const byte Origin = 112;                // IPPROTO_VRRP
     private const byte Permanent = 0x80;            // IFA_F_PERMANENT, linux/if_addr.h: no lifetime
 
-    // IFA_F_NODAD and IFA_F_NOPREFIXROUTE of linux/if_addr.h: the kernel would keep a route for the prefix until the lifetime ends.
+    // IFA_F_NODAD and IFA_F_NOPREFIXROUTE of linux/if_addr.h. Without the second flag, the kernel would keep a route for the prefix until
+    // the address's lifetime ends.
     private const uint V6Flags = 0x02 | 0x200;
 
     private readonly NetlinkSocket _socket = new();

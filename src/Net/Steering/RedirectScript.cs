@@ -8,22 +8,23 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Steering;
 
 /// <summary>
-/// The nft script of a new owner. Its rules run at the interface's ingress hook (netdev family), before routing and the host's own packet
-/// filter. A packet can be passed to a neighbour there without IP forwarding, routes or conntrack. Each hop decrements the TTL, so packets
-/// cannot loop forever.
+/// The nft script with which a VIP's new owner forwards existing connections to the previous owner. Its rules run at the interface's
+/// ingress hook (netdev family), before routing and the host's own packet filter. A packet can be passed to a neighbour there without IP
+/// forwarding, routes or conntrack. Each hop decrements the TTL, so packets cannot loop forever.
 /// </summary>
 internal static class RedirectScript
 {
     /// <summary>The name prefix of all tables that this program creates.</summary>
     public const string Prefix = "haactors_";
 
-    // Connections beyond this number go to the previous owner, which accepts them as long as it is still serving.
+    // The size of the set of this node's own connections. Connections that do not fit are forwarded to the previous owner, which accepts
+    // them as long as it is still serving.
     public const int MaxFlows = 262_144;
 
     // The chain priority: after the raw (-300) chains and before the filter (0) chains of other tables.
     public const int Priority = -200;
 
-    // Fragmented datagrams of this node's own connections. The fragments of one datagram arrive together.
+    // The set that identifies fragmented datagrams of this node's own connections. The fragments of one datagram arrive together.
     private const string Fragments = "fragments";
     private static readonly TimeSpan FragmentLifetime = TimeSpan.FromSeconds(2);
 

@@ -26,7 +26,7 @@ internal sealed class RedirectTables(Nft nft, KernelStateMonitor states)
 
     /// <summary>Registers the name of a VIP's table, so the crash guard knows it before the table exists.</summary>
     public void Register(VipSettings vip, int interfaceIndex) =>
-        // An interface may have a virtual router of the same id in each family.
+        // The name includes the IP version, because an IPv4 and an IPv6 virtual router on one interface may have the same id.
         _tables[vip.Name] =
             (vip, string.Create(CultureInfo.InvariantCulture, $"{RedirectScript.Prefix}{interfaceIndex}_ip{(vip.IsV6 ? 6 : 4)}_{vip.Id}"));
 

@@ -26,8 +26,8 @@ public sealed record SlotRouting(
     public const int NoNode = -1;
 
     /// <summary>
-    /// Marks a slot that is about to get a previous holder. New local connections are already recorded, because the packets of all other
-    /// connections will then be sent to that node.
+    /// Marks a slot whose unknown connections will soon be forwarded to a previous holder. This node already records its own new
+    /// connections in the slot, so that it can then tell them apart.
     /// </summary>
     public const int Learning = -2;
 
@@ -35,8 +35,8 @@ public sealed record SlotRouting(
     public bool IsStable { get; init; }
 
     /// <summary>
-    /// When this changes, the known connections are looked up again. A local connection may have ended, and its client may have reused the
-    /// port for a connection to the node that is returning the slot.
+    /// When this number changes, the set of this node's own connections is rebuilt from its sockets. An old entry could be wrong: the
+    /// connection may have ended, and its client may have reused the port for a connection to the node that held the slot in between.
     /// </summary>
     public int Generation { get; init; }
 

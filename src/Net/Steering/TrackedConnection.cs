@@ -71,7 +71,10 @@ internal readonly ref struct TrackedConnection
     /// <summary>True if replies come from another endpoint than the original destination (DNAT).</summary>
     public bool IsTranslated => Server != Destination || ServerPort != DestinationPort;
 
-    /// <summary>True for UDP, or for TCP without a reply yet. The next packet may then just as well start a new flow.</summary>
+    /// <summary>
+    /// True for UDP, or for a TCP connection that has had no reply yet. Such an entry can safely be deleted, because the next packet starts
+    /// a new flow.
+    /// </summary>
     public bool IsRestartable => Protocol == Udp || _state == SynSent;
 
     /// <summary>The attributes that identify the entry to the kernel.</summary>

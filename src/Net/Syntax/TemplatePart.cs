@@ -1,6 +1,8 @@
 namespace HaActors.Net.Syntax;
 
-/// <summary>The source of one part of a rule's text. The members before <see cref="Variable"/> describe the connection.</summary>
+/// <summary>
+/// What one part of a rule's text template expands to. The members before <see cref="Variable"/> describe the connection.
+/// </summary>
 internal enum TemplatePart
 {
     Literal,

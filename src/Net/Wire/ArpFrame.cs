@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Wire;
 
 /// <summary>
-/// An ARP frame for IPv4 over Ethernet (RFC 826). Linux and most other systems update an entry immediately on a gratuitous request. Some
-/// old devices do so only on a reply, so both are sent.
+/// An ARP frame for IPv4 over Ethernet (RFC 826). Linux and most other systems update their ARP cache immediately on a gratuitous request.
+/// Some old devices do so only on a reply, so both kinds are sent.
 /// </summary>
 /// <param name="Operation"><see cref="Request"/> or <see cref="Reply"/>.</param>
 /// <param name="SenderIp">Host order.</param>
@@ -16,7 +16,9 @@ public readonly record struct ArpFrame(
     MacAddress TargetMac,
     uint TargetIp)
 {
-    /// <summary>Ethernet header and ARP, bytes; the driver pads to the Ethernet minimum.</summary>
+    /// <summary>
+    /// The length in bytes of the Ethernet header and the ARP message. The driver pads the frame to the Ethernet minimum.
+    /// </summary>
     public const int FrameSize = EthernetHeader.Size + 28;
 
     /// <summary>ares_op$REQUEST of RFC 826.</summary>

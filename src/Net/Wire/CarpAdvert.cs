@@ -8,16 +8,16 @@ namespace HaActors.Net.Wire;
 /// </summary>
 public readonly ref struct CarpAdvert
 {
-    /// <summary>Length of the message, bytes.</summary>
+    /// <summary>The length of the message in bytes.</summary>
     public const int Size = 36;
 
-    /// <summary>carp_authlen: 32-bit words of counter and digest.</summary>
+    /// <summary>The value of carp_authlen: the length of the counter and the digest, in 32-bit words.</summary>
     public const byte AuthenticationWords = 7;
 
-    /// <summary>Length of a whole frame over IPv4, bytes.</summary>
+    /// <summary>The length in bytes of a whole frame over IPv4.</summary>
     public const int FrameSize = EthernetHeader.Size + Ipv4Header.Size + Size;
 
-    /// <summary>Length of a whole frame over IPv6, bytes.</summary>
+    /// <summary>The length in bytes of a whole frame over IPv6.</summary>
     public const int FrameSizeV6 = EthernetHeader.Size + Ipv6Header.Size + Size;
 
     /// <summary>

@@ -13,7 +13,7 @@ namespace HaActors.Net.Wire;
 [SuppressMessage("Security", "CA5350:Do Not Use Weak Cryptographic Algorithms", Justification = "CARP version 2 requires SHA-1.")]
 public sealed class CarpKey
 {
-    /// <summary>In characters: CARP_KEY_LEN is 20, and ucarp counts the NUL.</summary>
+    /// <summary>The longest password, in characters. CARP_KEY_LEN is 20, and ucarp counts the terminating NUL.</summary>
     public const int MaxPasswordLength = 19;
 
     private const byte Version = 2;

@@ -6,7 +6,9 @@ namespace HaActors.Net.Wire;
 public static class InternetChecksum
 {
     /// <summary>Adds big-endian 16-bit words (an odd last byte is padded with zero) to an unfolded sum.</summary>
-    /// <param name="sum">Sum so far; 0 to begin. Cannot overflow below 65537 words, far above one frame.</param>
+    /// <param name="sum">
+    /// The sum so far, or 0 at the start. It cannot overflow with fewer than 65537 words, far more than a frame has.
+    /// </param>
     public static uint Add(ReadOnlySpan<byte> data, uint sum = 0)
     {
         while (data.Length >= 2)

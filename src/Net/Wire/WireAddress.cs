@@ -25,8 +25,8 @@ public readonly record struct WireAddress : IComparable<WireAddress>
     private const ulong SolicitedNodePrefix = 0x1_ff00_0000;
     private const ulong SolicitedNodeBits = 0xff_ffff;
 
-    // Not a UInt128: methods that use one are not compiled ahead of time, so the redundancy thread would have to JIT-compile them at the
-    // first node failure.
+    // Two ulong fields are used instead of a UInt128. Methods that use UInt128 are not compiled ahead of time, so the redundancy thread
+    // would have to JIT-compile them at the first node failure.
     private readonly ulong _high;
     private readonly ulong _low;
 

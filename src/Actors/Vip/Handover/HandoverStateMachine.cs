@@ -212,7 +212,7 @@ internal static class HandoverStateMachine
         if (e.Remaining == 0 && keeping.Remaining >= 0)
             return EndKeeping(s, abort: false, "no connection is left here");
 
-        // The first count may miss a connection whose handshake is still in progress, so a second count must confirm that none is left.
+        // A count of 0 ends the drain only if it is not the first count, because the first may miss a connection that is just being opened.
         var next = s with { Keeping = keeping with { Remaining = e.Remaining } };
         return keeping.Remaining < 0 && e.Remaining > 0
             ? (next,

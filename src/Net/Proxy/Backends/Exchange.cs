@@ -28,7 +28,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
     private StickLookup? _stick;    // created for the first backend with a stick table
     private long _deadline;
     private int _earlyBytes;        // received from the client before a server was connected
-    private ushort _attempts;       // narrow, like other fields, because every idle session has them
+    private ushort _attempts;       // a small type, like other fields, to reduce the memory of idle sessions
     private bool _isCounted;        // counted as a session of the server
 
     public Session Session => session;

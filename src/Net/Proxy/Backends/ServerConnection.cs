@@ -59,7 +59,7 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     public LoopServer Server => _server!;
 
     /// <summary>True if the connection can carry another request. May read from the socket to check.</summary>
-    // Unexpected data or a close could not be distinguished from the next response.
+    // A readable connection must be probed, because unexpected data or a close would be mistaken for the next response.
     public bool CanReuse => !IsStream && !HungUp && _server!.InPool && _generation == _server.Generation && (!Readable || ProbeIdle());
 
     /// <summary>See <see cref="Http2Stream.IsWebSocketDenied"/>.</summary>
@@ -156,7 +156,8 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
 
     void IStreamOwner.OnStreamEvent(EpollEvents events)
     {
-        // Treat a refused stream like a stale idle connection, so the request may be retried.
+        // If the server refused the stream, mark the connection as reused. The request is then retried as it would be on a stale idle
+        // connection.
         if (_ownStream!.WasRefused && Uses == 0)
             Uses = 1;
         OnEvent(events);
@@ -193,8 +194,8 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     }
 
     /// <summary>
-    /// Acknowledges a partial response immediately, because the server may hold back the rest until then (Nagle's algorithm). On later
-    /// requests the kernel delays the ACK regardless.
+    /// Acknowledges a partial response immediately, because the server may hold back the rest until then (Nagle's algorithm). This is done
+    /// only for a connection's first request, because on later ones the kernel delays the ACK regardless.
     /// </summary>
     public void AckPartialResponse()
     {
@@ -202,7 +203,9 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
             QuickAck();
     }
 
-    /// <summary>Reserves the connection for its client, which the server identifies by it.</summary>
+    /// <summary>
+    /// Reserves the connection for its current client, because the server has authenticated that client for this connection.
+    /// </summary>
     public void PinToClient() => IsPrivate = PinsClient = true;
 
     /// <summary>Assigns the connection to another request.</summary>
@@ -283,7 +286,8 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     /// <summary>Closes the connection of a session that has ended.</summary>
     public void End(bool abort)
     {
-        // A connection in use may have no socket, if creating one failed.
+        // Return if the connection is already closed. A missing socket alone does not prove that, because creating the socket may have
+        // failed.
         if (_user is null && Fd < 0)
             return;
         if (_user is null && (_http2 is null || IsIdleHttp2))

@@ -62,8 +62,8 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     }
 
     /// <summary>
-    /// Acquires a slot. A failed attempt never raises the count, even briefly. Otherwise a loop that has just released a slot could see it
-    /// as taken while the other session starts to wait, and the slot would stay unused.
+    /// Acquires a connection slot. A failed attempt never raises the count, even briefly. Otherwise an event loop that has just released a
+    /// slot could see it as taken while the failed session starts to wait, and the slot would stay unused.
     /// </summary>
     public bool TryAcquire(int max)
     {

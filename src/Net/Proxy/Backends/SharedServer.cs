@@ -25,7 +25,7 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
         if (!other.Load.WasUsed)
             return;
 
-        // Acquiring and releasing a slot marks this server as used.
+        // Acquire and release a slot only to mark this server as used, so that its counters are read.
         Load.TryAcquire(ServerLoad.NoLimit);
         Load.Release();
         for (var counter = 0; counter < ServerCounter.Count; counter++)

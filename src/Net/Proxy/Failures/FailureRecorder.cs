@@ -5,7 +5,7 @@ namespace HaActors.Net.Proxy.Failures;
 
 /// <summary>
 /// Counts one loop's failed requests by kind and keeps the latest of each kind, so that a frequent error cannot hide a rare one. Recording
-/// allocates nothing. Not thread-safe: a reader first has the loop replace its recorder.
+/// allocates nothing. Not thread-safe: before another thread reads it, the event loop must switch to a new recorder.
 /// </summary>
 internal sealed class FailureRecorder
 {

@@ -27,7 +27,8 @@ internal static class ListenSockets
                 break;
             sockets.Add(socket);
             ApplySettings(socket, frontend);
-            // The client sends first and the response follows immediately, so the response can carry the ACK (HAProxy: tcp-smart-accept).
+            // In HTTP the client sends first and the response follows immediately, so delay the ACK and let the response carry it (HAProxy:
+            // tcp-smart-accept).
             if (frontend is { Http: not null, AcceptProxy: false })
                 Sockets.DelayAcks(socket);
         }
@@ -48,7 +49,7 @@ internal static class ListenSockets
 
     /// <summary>
     /// Checks that the port is free by binding without SO_REUSEPORT. With that option, the proxy could share the port with another process
-    /// of the same user and take half of its connections. The proxy's own sockets also make the probe fail.
+    /// of the same user and take half of its connections. The check also fails if the proxy itself already listens on the port.
     /// </summary>
     private static int Probe(in SocketName name)
     {

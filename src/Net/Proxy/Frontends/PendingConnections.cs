@@ -7,9 +7,9 @@ namespace HaActors.Net.Proxy.Frontends;
 /// </summary>
 internal sealed class PendingConnections(SessionLimit limit)
 {
-    // The time before a connection can be evicted. It allows for several intercontinental round trips and one lost packet, which is enough
-    // for a legitimate client. In a burst of such clients, as after a takeover, the proxy itself is the bottleneck, and they must not be
-    // evicted for its delay.
+    // The minimum age of a connection before it can be evicted. It allows for several intercontinental round trips and one lost packet,
+    // which is enough for a legitimate client. In a burst of legitimate clients, as after a takeover, the proxy itself is slow, and clients
+    // must not be evicted because of that.
     private const long GraceMilliseconds = 1000;
 
     private readonly LinkedList<Session> _sessions = [];

@@ -54,7 +54,7 @@ internal sealed class SharedFrontend
 
     public FrontendCounters Read(string name)
     {
-        // Ends are read before starts, so that a session between the two readings never makes the difference negative.
+        // Read the count of ended sessions before the count of started ones, so that their difference is never negative.
         var ended = Sum(FrontendCounter.Ended);
         ImmutableArray<long> outcomes =
             [.. Enum.GetValues<SessionOutcome>().Select(outcome => Sum(FrontendCounter.Outcome + (int)outcome))];

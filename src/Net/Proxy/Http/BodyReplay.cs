@@ -5,8 +5,8 @@ namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
 /// A copy of the request body that an HTTP/2 server has been sent. If the server refuses the request unprocessed, as it does with an
-/// orderly GOAWAY, the copy is sent again (RFC 9113 section 8.7). It keeps the boundaries of the writes, because a stream needs each
-/// chunk size in one piece. Used by the loop's thread.
+/// orderly GOAWAY, the copy is sent again (RFC 9113 section 8.7). The copy keeps the boundaries of the original writes, because the HTTP/2
+/// converter cannot parse a chunk-size line that is split across writes. Used by the loop's thread.
 /// </summary>
 internal sealed unsafe class BodyReplay(MemoryBudget budget)
 {

@@ -20,7 +20,7 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
     // Allows for requests that the client started before it received GOAWAY. Longer than a round trip.
     private const long GoAwayGraceMilliseconds = 500;
 
-    // The receive window of the connection, to which the growth of its streams' windows is added.
+    // The initial receive window of the connection. It grows by as much as the windows of its streams grow.
     private const int InitialWindow = 1024 * 1024;
 
     // Caps the total window growth of one connection, so that one client cannot use up the shared memory budget.
@@ -38,7 +38,8 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
     public long Deadline =>
         !Output.IsEmpty ? Socket.LastActive + _owner.Frontend.ClientTimeout
         : _graceDeadline > 0 && !_isClosing ? _graceDeadline
-        // There is no notification when the last stream ends, so the timer polls for it.
+        // While streams are open, keep moving the deadline forward. There is no notification when the last stream ends, so the timer polls
+        // for that.
         : (StreamCount > 0 ? Loop.Now : IdleSince) + _owner.Http.KeepAliveTimeout;
 
     /// <summary>True once the connection is closing and all responses have been sent.</summary>
@@ -116,8 +117,9 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
 
     protected override void OnWritingHead(Http2Stream stream) => _resets.Earn(1);
 
-    // Two errors count less towards the flood limit, because neither reaches a server: a client may exceed the stream limit before it has
-    // received SETTINGS, and its frames may have been in flight when the stream was reset.
+    // REFUSED_STREAM and STREAM_CLOSED count less towards the flood limit, because the request reaches no server and the client may be
+    // innocent. It may exceed the stream limit before it has received SETTINGS, and its frames may have been in flight when the stream was
+    // reset.
     protected override void OnStreamError(int stream, Http2Error error)
     {
         var isHarmless = error is Http2Error.RefusedStream or Http2Error.StreamClosed && Streams.Find(stream) is null;

@@ -46,7 +46,7 @@ internal sealed unsafe class HttpRequest(Session session)
         // A TLS client may still send close_notify.
         || (!session.Client.HungUp && (_mayHaveTrailingCrlf || Unread.Count > 0 || !Body.IsAllRead || session.Client.IsSecure));
 
-    /// <summary>The variables set by rules. Valid until the response head has been written.</summary>
+    /// <summary>The variables that rules have set for this request. Valid until the response head has been written.</summary>
     public ReadOnlySpan<byte> Variables => new(_initialData + _initialLength, _variablesLength);
 
     /// <summary>The server named by the client's persistence cookie, or null.</summary>

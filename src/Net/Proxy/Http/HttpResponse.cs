@@ -185,7 +185,7 @@ internal sealed unsafe class HttpResponse(Session session)
         if (!authentication.TryGrantLogin(head, bytes))
             return ReportBadResponse(server, "the headers of the login service do not fit their buffer");
         server.Server.RecordResponse(head.Status);
-        // The body is discarded. If it did not arrive with the head, closing the connection is quicker than waiting for it.
+        // Discard the response body. If it did not arrive with the head, close the connection, which is quicker than waiting for the rest.
         Body.Begin(head.Body, head.ContentLength, server, null);
         Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length, out _, out _);
         ServerKeepAlive = head.KeepsAlive && Body.IsAllRead && Body.ExcessLength == 0 && !server.Server.Backend.Settings.Http.ServerClose;

@@ -213,8 +213,8 @@ internal class HttpSession : Session
             ArmTimer();
     }
 
-    // The timer is only ever moved earlier and outlives the session. If it fires too early, it is set again. Most requests therefore do not
-    // touch the timer wheel.
+    // Sets the session's timer. To save work, the timer is only ever moved to an earlier time and is not cancelled when the session ends.
+    // If it fires too early, it is set again. Most requests therefore do not touch the timer wheel.
     private void ArmTimer()
     {
         var deadline = Deadline;

@@ -15,7 +15,7 @@ namespace HaActors.Net.Proxy.Http;
 /// </summary>
 internal sealed class HttpTransaction : IExchangeOwner, IRequestState
 {
-    // HAProxy responds with 500, which monitors would count as a service failure.
+    // The status for a tarpitted request. HAProxy uses 500, which monitors would count as a service failure.
     private const int TarpitStatus = 429;
 
     private readonly Session _session;
@@ -93,7 +93,8 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     /// <summary>True once the whole response has been sent to the client.</summary>
     private bool IsResponseComplete => !_awaitsResponse && Response.Body.IsDone;
 
-    // A side's timeout runs while data is waiting to be sent to it, or while it is expected to send and the other side is not blocking it.
+    // The client's timeout runs while data is waiting to be sent to the client, or while the client is expected to send and the server is
+    // not blocking it. The server's timeout works the same way.
     private long ClientDeadline =>
         Response.Body.IsBlocked
         || ((!Request.Body.IsAllRead || Request.Body.AwaitsTrailers) && !Request.Body.IsDone && !Request.Body.IsBlocked)
@@ -240,7 +241,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
             return;
         }
 
-        // The input buffer is free, because the rest of the request is discarded.
+        // The input buffer can be used to build the error page, because the rest of the request is discarded.
         var memory = _session.Client.Loop.Memory;
         if (Http.RequestIdHeader.Length > 0)
             page = ErrorResponses.WithRequestId(page, status, Http.RequestIdHeader, ref Id, memory.InputWithMargin);
@@ -432,7 +433,10 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         _session.ScheduleResume();
     }
 
-    /// <summary>The server accepts no more of the request, but it may already have responded.</summary>
+    /// <summary>
+    /// A write to the server has failed, but the server may already have responded. Mark the connection readable, so that the response is
+    /// read.
+    /// </summary>
     private void OnServerWriteFailed() => Server!.Readable = Server.HungUp = true;
 
     /// <summary>Ends the transaction when the response is complete but the rest of the request cannot be forwarded.</summary>

@@ -15,7 +15,7 @@ namespace HaActors.Net.Proxy.Http;
 internal sealed class RequestAccounting(Exchange exchange, IRequestState request)
 {
     private HttpFrontend _http = null!;
-    // held from the arrival of the request until the end of the response, if the request will be logged
+    // The request's text for the log, held from its arrival until the end of the response. Null if the request will not be logged.
     private RequestLogText? _logText;
     private HttpRecord _record;
     private RequestExcerpt _excerpt;

@@ -182,7 +182,8 @@ internal static class RequestRouting
         var rule = rules.Apply(changes, view, ref chosen);
         if (rule is null && !changes.Failed)
             return false;
-        // The identity headers may not have fit in the buffer, so the rule may have matched on incomplete data. Fail the request instead.
+        // If the headers from the login service did not fit in the buffer, the rule may have matched on incomplete data. Fail the request
+        // instead of applying the rule.
         if (changes.Failed && transaction.Authentication is { HasVerdicts: true })
             rule = null;
         if (rule?.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth && TryRequestVerdict(transaction, rule, view, changes))

@@ -16,8 +16,8 @@ internal struct FloodMeter
 
     private const int Burst = 1000 * Expensive;
 
-    // The cap on saved tokens. It exceeds one burst because a peer may react to our frames long after they were written, but it keeps the
-    // peer from saving up for a flood.
+    // The limit on saved tokens. It keeps a peer from saving up for a flood. It is larger than one burst, because a peer may react to our
+    // frames long after they were written.
     private const int MaxBalance = 10 * Burst;
 
     private long _refilledAt;

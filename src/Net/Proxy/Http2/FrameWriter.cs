@@ -10,8 +10,8 @@ namespace HaActors.Net.Proxy.Http2;
 /// </summary>
 internal sealed unsafe class FrameWriter(LoopMemory memory)
 {
-    // Extra space, so that a full-size frame fits next to a few small ones. The buffer beyond this margin is for replies to the peer's
-    // frames, which are never delayed.
+    // Extra space, so that a full-size frame fits next to a few small ones. The rest of the buffer after this margin is reserved for
+    // replies to the peer's frames, which are never delayed.
     private const int Margin = 512;
 
     // Space for replies to frames and for the resets and window updates of streams, 13 bytes each.
@@ -81,7 +81,7 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
         const int Max = FrameHeader.DefaultMaxFrameSize;
         var buffer = new Span<byte>(_bytes + _end, _size - _end);
         var last = Math.Max(length - 1, 0) / Max;
-        // Backwards, because each fragment moves to make room for the frame headers before it.
+        // Work from the last fragment to the first, because each fragment is moved to make room for the frame headers before it.
         for (var i = last; i >= 0; i--)
         {
             var fragment = buffer.Slice(FrameHeader.Size + (i * Max), Math.Min(length - (i * Max), Max));
@@ -121,7 +121,8 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
         _start = _end = 0;
     }
 
-    // Thousands of streams may end in one iteration, or while the peer is not reading, and each adds a small frame.
+    // Enlarges the buffer. This is needed because thousands of streams may end in one iteration, or while the peer is not reading, and each
+    // adds a small frame.
     private void Grow(int count)
     {
         var size = Math.Max(2 * _size, _end + count);

@@ -13,7 +13,8 @@ internal abstract unsafe class Http2Connection : Http2Sender
 {
     private const int TableSize = 4096;     // the default of SETTINGS_HEADER_TABLE_SIZE
 
-    // Exceeds a client's limit of concurrent streams, because all of them may be reset at the same time.
+    // How many closed streams are remembered. The number is above a client's limit of concurrent streams, because all of those may be reset
+    // at the same time.
     private const int MaxRecentlyClosed = 128;
 
     private readonly FrameInput _input;

@@ -12,7 +12,8 @@ namespace HaActors.Net.Proxy.Http2;
 /// </summary>
 internal abstract class Http2Sender(EventLoop loop)
 {
-    // Bounds the estimate for a peer that delays its acknowledgement. A geostationary satellite link takes about 600 ms.
+    // Limits the round-trip estimate, in case a peer delays its SETTINGS acknowledgement. Even a geostationary satellite link takes only
+    // about 600 ms.
     private const long MaxRoundTripMicroseconds = 1_000_000;
 
     private bool _isFlushScheduled;
@@ -76,8 +77,8 @@ internal abstract class Http2Sender(EventLoop loop)
     protected void OnSettingsAcknowledged() => _roundTrip = RoundTrip(Microseconds);
 
     /// <summary>
-    /// Raises the allowance for control frames after a HEADERS or DATA frame in either direction. gRPC follows each with a PING, and
-    /// sometimes with SETTINGS, to measure the bandwidth.
+    /// Raises the allowance for control frames after a HEADERS or DATA frame in either direction. gRPC follows each such frame with a PING,
+    /// and sometimes with SETTINGS, to measure the bandwidth.
     /// </summary>
     protected void OnPayloadFrame() => _controlFrames.Earn(2);
 

@@ -23,7 +23,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     private StreamOutput _output;
     private long _remainingBody;         // negative if the body length is unknown
     private ReceiveWindow _window = new(memory.Budget);
-    private bool _isDetached;       // from a connection that has ended
+    private bool _isDetached;       // the stream's connection has ended
     private bool _isReset;
     private bool _isStalled;        // waiting for its own send window
 
@@ -73,8 +73,8 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     public bool IsTruncated => _isReset && !_input.IsEnded;
 
     /// <summary>
-    /// The stream whose message this one forwards; null if the message does not come from HTTP/2. The end of the message and its
-    /// trailers are taken from there, because HTTP/1 has no place for trailers after a Content-Length.
+    /// The HTTP/2 stream whose message this stream forwards, or null if the message does not come from HTTP/2. Trailers and the end of the
+    /// message are read directly from that stream, because the HTTP/1 form in between cannot carry trailers after a Content-Length.
     /// </summary>
     public Http2Stream? Source { get; set; }
 

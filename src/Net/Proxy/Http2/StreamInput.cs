@@ -15,7 +15,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
     private const int ChunkOverhead = 4 + 2 + 2;
 
     private SegmentQueue _queue = new(memory);
-    private byte* _borrowed;    // follows the queue, and is valid until the event is over
+    private byte* _borrowed;    // uncopied bytes that follow the queued ones; valid only during the current event
     private int _borrowedCount;
     private int _headBytes;          // unread bytes that belong to heads
     private byte* _trailers;    // a rented block
@@ -103,7 +103,8 @@ internal unsafe struct StreamInput(StreamMemory memory)
         {
             consumed = Math.Min(Unread, size);
             Dequeue(buffer, consumed);
-            // The end counts as delivered only after a read returns 0, which a reader that forwards until close relies on.
+            // Treat the end of the stream as delivered only after a read has returned 0. A reader that forwards until close needs that
+            // empty read.
             _isEndDelivered = _isEnded && consumed == 0;
             return consumed;
         }

@@ -40,7 +40,7 @@ internal struct StreamOutput
     private WriteState _state;
     private BodyKind _kind;
     private OutgoingMessageKind _messageKind;
-    private long _remaining;         // of the body or the chunk
+    private long _remaining;         // bytes left in the body or the current chunk
 
     /// <summary>The end of the stream has been written.</summary>
     public readonly bool IsEnded => _state == WriteState.Done;
@@ -197,7 +197,7 @@ internal struct StreamOutput
         }
         else if (count == _remaining && text[count..].StartsWith("\r\n0\r\n\r\n"u8) && EndsWithBody(stream))
         {
-            // The last chunk follows without trailers, so the END_STREAM flag replaces it.
+            // Only the terminating zero-length chunk follows, without trailers. Skip it and set END_STREAM on this frame instead.
             (isEnd, terminatorLength) = (true, 7);
         }
 

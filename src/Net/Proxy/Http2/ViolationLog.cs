@@ -17,7 +17,7 @@ public sealed record ViolationReport(
 /// <summary>Carries violations from the event loops to the reader of the data plane's counters.</summary>
 internal sealed class ViolationLog
 {
-    // The counters are read about once a second. The log needs an example of each violation, not every case.
+    // The limit on violations queued between two readings, which are about a second apart. The log needs only an example of each kind.
     private const int MaxPending = 256;
 
     private readonly ConcurrentQueue<Entry> _pending = [];

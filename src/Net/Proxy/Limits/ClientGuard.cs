@@ -40,7 +40,7 @@ public sealed class ClientGuard
     public void ApplyLists(ClientLists lists)
     {
         _lists = new Lists(new AddressRanges(lists.Allowed), new AddressRanges(lists.Banned));
-        // The allow list may have changed since the bans were sent to the kernel.
+        // Send all bans to the kernel again, because the allow list may have changed.
         Bans.RepublishAll();
     }
 

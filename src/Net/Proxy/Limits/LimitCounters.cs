@@ -8,12 +8,12 @@ namespace HaActors.Net.Proxy.Limits;
 /// called by one actor. All times are milliseconds of the loops' clock.
 /// </summary>
 /// <remarks>
-/// A rate stays valid for its period even if the node that counted it dies, and every node includes it when it sends a peer its full state.
-/// Open connections die with their node, so their counts are leases that only their own node renews.
+/// A rate stays valid for its period even if the node that counted it dies, so every node includes all known rates when it sends a peer its
+/// full state. Open connections end with their node, so their counts expire unless that node keeps renewing them.
 /// </remarks>
 internal sealed class LimitCounters
 {
-    /// <summary>How long a peer's count of open connections is valid.</summary>
+    /// <summary>How long a peer's count of open connections is valid without renewal, in milliseconds.</summary>
     public const long Lease = 2000;
 
     private const long LeaseRenewal = 500;
@@ -28,7 +28,7 @@ internal sealed class LimitCounters
     private readonly OpenConnections? _open;
     private readonly ChangedSources _changed;
     private readonly RemoteCounts _remote;
-    private readonly Dictionary<UInt128, long> _leased = [];   // the open connections that peers were last sent
+    private readonly Dictionary<UInt128, long> _leased = [];   // the counts of open connections last sent to peers
     private long _version;
     private long _renewAt;
     private long _sweepAt;

@@ -10,13 +10,15 @@ internal sealed class LimitTable
 {
     private const int ReportSlots = 1024;
 
-    // Keeps a repeat offender from filling the log, even if the period is only a second.
+    // The minimum time between two reports of the same client, in milliseconds. It keeps the client from filling the log even if the
+    // limit's period is only a second.
     private const long MinReportInterval = 10_000;
 
     // The report interval for limits on open connections, which have no period to derive it from.
     private const long ConnectionReportInterval = 60_000;
 
-    // Short, because a report triggers the ban: a source that exceeds the limit again after its ban must be banned again.
+    // The report interval for limits that ban, in milliseconds. It is short because the report triggers the ban, and a client that exceeds
+    // the limit again after its ban must be banned again.
     private const long BanReportInterval = 1000;
 
     // The sources already reported. The upper 32 bits identify the source, and the lower 32 the interval in which it was reported.

@@ -44,8 +44,9 @@ public static class Networks
     }
 
     /// <summary>
-    /// The number of leading bits, out of 128, that identify a client. No subscriber has a prefix in ::/8. That range holds IPv4 clients,
-    /// mapped or translated by NAT64 (64:ff9b::/96 and 64:ff9b:1::/48), so one /64 of it would be the whole IPv4 Internet.
+    /// The number of leading bits, out of 128, that identify a client. The IPv6 prefix length is not applied within ::/8, where no
+    /// subscriber has a prefix. That range holds IPv4 clients, mapped or translated by NAT64 (64:ff9b::/96 and 64:ff9b:1::/48), so a single
+    /// /64 would cover the whole IPv4 Internet.
     /// </summary>
     internal static int PrefixLength(UInt128 number, int length4, int length6) =>
         number >> (Bits6 - 8) == 0 ? length4 + Bits6 - Bits4 : length6;

@@ -3,7 +3,9 @@ using System.Collections.Concurrent;
 namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>One node's count of one source in one window.</summary>
-/// <param name="Origin">Identifies the counters that made it. A restarted node has a new origin, so its old counts stay valid.</param>
+/// <param name="Origin">
+/// Identifies the set of counters that produced this count. A restarted node gets a new identifier, so its earlier counts stay valid.
+/// </param>
 /// <param name="Window">The origin's window number; 0 for open connections.</param>
 /// <param name="Version">Orders counts of open connections. 0 for rates, which only grow within a window.</param>
 internal readonly record struct NodeCount(long Origin, long Window, long Version, CountSpan Span);

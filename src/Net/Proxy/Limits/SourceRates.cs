@@ -11,7 +11,7 @@ internal sealed class SourceRates
 {
     private const int Ways = 8;
 
-    // A counter holds the amount in its low bits and the low bits of its window's number above them.
+    // The low bits of a counter hold the amount. The remaining bits hold the truncated number of its time window.
     private const int AmountBits = 40;
 
     private readonly long _period;

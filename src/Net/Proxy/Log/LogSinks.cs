@@ -46,7 +46,7 @@ public sealed class StreamSink(Stream stream) : ILogSink
         }
     }
 
-    // A full disk loses lines; it must not end the thread.
+    // Write failures, such as a full disk, only lose lines. They must not end the log thread.
     private static bool IsWriteFailure(Exception e) => e is IOException or ObjectDisposedException;
 }
 

@@ -25,8 +25,8 @@ public interface ILogSink : IDisposable
 /// </summary>
 public sealed class SessionLog : IDisposable
 {
-    // Lines are batched so that a burst costs one write. The interval is shorter under load, because a long batch would keep a loop off a
-    // shared processor.
+    // Lines are batched for this long, so that a burst costs one write. Under load the interval is shorter, because formatting a large
+    // batch would delay an event loop that shares the processor.
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(5);
     private const int BusyLines = 100;

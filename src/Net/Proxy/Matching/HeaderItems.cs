@@ -28,7 +28,7 @@ internal static class HeaderItems
         return value[start..at++].Trim(" \t"u8);
     }
 
-    /// <summary>An empty value is one empty item.</summary>
+    /// <summary>Returns the last item. An empty value counts as one empty item.</summary>
     public static ReadOnlySpan<byte> Last(ReadOnlySpan<byte> value)
     {
         ReadOnlySpan<byte> item = default;

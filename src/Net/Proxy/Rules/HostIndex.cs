@@ -43,7 +43,7 @@ internal sealed class HostIndex
     public int Next(int position, in MessageView message) =>
         position == _runEnds.Length || _runEnds[position] == position ? position : Search(position, message);
 
-    // Must try every spelling that TextCondition.MatchesHeader compares.
+    // This method must look up every form of the host that TextCondition.MatchesHeader compares.
     private int Search(int start, in MessageView message)
     {
         var first = _runEnds[start];

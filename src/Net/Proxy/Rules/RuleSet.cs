@@ -85,7 +85,8 @@ internal sealed class RuleSet
                 case HttpAction.ReplacePath when rule.Pattern!.Match(message.Path):
                     changes.SetPath(rule, message, message.Path);
                     break;
-                // The normalized path is tried second, so that capture groups keep escapes such as %2F if the undecoded path matches.
+                // Try the normalized path only after the original one, so that capture groups keep escapes such as %2F if the original path
+                // matches.
                 case HttpAction.ReplacePath when message.Normalized.Differs && rule.Pattern!.Match(message.NormalizedPath):
                     changes.SetPath(rule, message, message.NormalizedPath);
                     break;

@@ -7,9 +7,9 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Rules;
 
 /// <summary>
-/// A condition on a part of a message, a variable or the TLS server name. A path or host matches if it does so either in
-/// normalized form or as the server receives it. The first keeps other spellings from bypassing a rule. The second keeps values such as
-/// <c>%2F</c> or <c>example.com:8080</c> working, which no normalized text contains.
+/// A condition on a part of a message, a variable or the TLS server name. A path or host is compared in two forms, and either may match.
+/// The normalized form keeps other spellings from bypassing a rule. The form that the server receives lets values such as <c>%2F</c> or
+/// <c>example.com:8080</c> match, which normalization would remove.
 /// </summary>
 internal sealed class TextCondition : CompiledCondition
 {
@@ -25,7 +25,8 @@ internal sealed class TextCondition : CompiledCondition
     private readonly byte[] _buffer;
     private readonly bool _hasConverters;
 
-    // A condition such as "path-sub .." detects traversal, so it must see the dot segments that the server no longer receives.
+    // True for a condition such as "path-sub ..", which is meant to detect path traversal. It must see the original dot segments, although
+    // they are removed before the request is forwarded.
     private readonly bool _detectsDotSegments;
 
     /// <param name="buffer">Scratch space of the size of the largest head.</param>
@@ -173,7 +174,8 @@ internal sealed class TextCondition : CompiledCondition
         var hostOf = _isHost && message.Request is { NormalizesHost: true } ? message.Request : null;
         for (var position = 0; message.TryGetNextHeader(_name, ref position, out var value);)
         {
-            // The whole value first: a User-Agent contains commas and is still one value.
+            // Compare the whole value before its comma-separated items, because a header such as User-Agent contains commas but is one
+            // value.
             if (MatchesValue(value, hostOf))
                 return true;
             if (_subject != HttpSubject.Header || !value.Contains((byte)','))

@@ -185,7 +185,7 @@ public sealed class TextFormat
     {
         if (part == Part.ServerName)
         {
-            // OpenSSL accepts any bytes as a name, including line breaks.
+            // Use the server name only if it has valid host characters. OpenSSL accepts any bytes, including line breaks.
             if (!message.TlsServerName.ContainsAnyExcept(HeadSyntax.Host))
                 writer.Add(message.TlsServerName);
             return;

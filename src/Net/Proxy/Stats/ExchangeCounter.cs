@@ -96,7 +96,7 @@ internal static class ExchangeCounter
             cell.Set(first + Times + (2 * time) + 1, 0);
     }
 
-    // A moving average: once there are enough samples, each new one replaces one sample of average value in the sum.
+    // Updates a moving average. Once the sum holds enough samples, the current average is subtracted before each new sample is added.
     private static void AddTime(CounterCell cell, int at, long samples, int milliseconds)
     {
         var time = Math.Max(milliseconds, 0);

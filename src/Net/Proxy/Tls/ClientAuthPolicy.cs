@@ -44,7 +44,9 @@ internal sealed class ClientAuthPolicy
 
     public ClientAuthSettings Settings { get; }
 
-    /// <summary>Whether a connection that was established under another policy may use the names of this one.</summary>
+    /// <summary>
+    /// True if a connection that was authenticated under another policy may access the host names that this policy protects.
+    /// </summary>
     public bool IsSatisfiedBy(ClientAuthPolicy? established) => _trust == 0 || Settings == established?.Settings;
 
     /// <summary>Applies the policy to a handshake. Its session can be resumed only for the same name (RFC 6066 section 3).</summary>

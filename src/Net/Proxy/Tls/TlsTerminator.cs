@@ -57,7 +57,7 @@ internal sealed unsafe class TlsTerminator
         var first = ContextOf(selection.Default);
         foreach (var (name, certificates) in selection.ByName)
             _contextByName.Add(name, ContextOf(certificates));
-        // Loaded only so that a broken file is reported now, not when it comes into use.
+        // Unused certificates are loaded too, so that a broken file is reported now and not when it comes into use.
         foreach (var certificate in selection.Unused)
             ContextOf([certificate]);
         OpenSsl.SetClientHelloCallback(first, &OnClientHello, GCHandle.ToIntPtr(_self));

@@ -6,7 +6,9 @@ namespace HaActors.Net.Wire.Hpack;
 /// <param name="maxNameLength">The maximum length in bytes of a name passed to <see cref="CopyName"/>.</param>
 internal ref struct BlockReader(ReadOnlySpan<byte> block, int maxNameLength)
 {
-    /// <summary>Bytes of an integer after the first. They hold 28 bits, more than any value in a block needs.</summary>
+    /// <summary>
+    /// The limit on the bytes of an integer after its first byte. Four bytes hold 28 bits, more than any value in a header block needs.
+    /// </summary>
     private const int MaxContinuationBytes = 4;
 
     private readonly int _bufferSize = HuffmanCode.MaxDecodedLength(block.Length) + maxNameLength;

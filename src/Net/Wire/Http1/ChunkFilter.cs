@@ -18,7 +18,8 @@ internal struct ChunkFilter
     // The maximum digits of a chunk size, including leading zeros. 15 digits hold 2^60.
     private const int MaxSizeDigits = 15;
 
-    // Extensions cost work and carry no content. One-byte chunks with long extensions would be an attack.
+    // Chunk extensions are limited because they cost work and carry no content. An attacker could send one-byte chunks with long
+    // extensions.
     private const int MaxExtensionBytes = 256;
 
     private enum ParserState : byte

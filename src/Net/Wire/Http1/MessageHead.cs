@@ -24,7 +24,8 @@ internal abstract class MessageHead(bool isResponse)
     /// <summary>The maximum number of fields, the same as HAProxy's tune.http.maxhdr.</summary>
     public const int MaxFields = 101;
 
-    // Real clients send one to three options. Each is compared with every field, so a head full of them would cost milliseconds.
+    // The limit on options in the Connection header. Real clients send one to three. Each option is compared with every field, so a head
+    // full of them would cost milliseconds.
     private const int MaxConnectionOptions = 16;
 
     private readonly HeadField[] _fields = new HeadField[MaxFields];

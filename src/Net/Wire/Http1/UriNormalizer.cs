@@ -12,7 +12,8 @@ internal static class UriNormalizer
     private static readonly SearchValues<byte> Unreserved =
         SearchValues.Create("-._~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"u8);
 
-    // Everything that a path can contain literally. Decoding "%" or "?" would change the meaning of the rest.
+    // The characters that may appear unescaped in a path. "%" and "?" are excluded, because decoding them would change the meaning of the
+    // rest.
     private static readonly SearchValues<byte> LiteralInPath =
         SearchValues.Create(
             [.. Enumerable.Range('!', '~' - ' ').Where(code => code is not ('%' or '?' or '#')).Select(code => (byte)code)]);
@@ -55,10 +56,12 @@ internal static class UriNormalizer
         return length;
     }
 
-    /// <summary>The first step of <see cref="Path"/> alone, for values that are only a part of a path.</summary>
+    /// <summary>
+    /// Only decodes escapes, which is the first step of <see cref="Path"/>. Used for values that are only part of a path.
+    /// </summary>
     public static int DecodePath(ReadOnlySpan<byte> path, Span<byte> destination) => Decode(path, destination, LiteralInPath);
 
-    /// <summary>Decodes unreserved characters only: the others separate parameters.</summary>
+    /// <summary>Normalizes a query. Only unreserved characters are decoded, because the others may separate parameters.</summary>
     public static int Query(ReadOnlySpan<byte> query, Span<byte> destination) => Decode(query, destination, Unreserved);
 
     /// <summary>Writes the name in lower case without trailing dots, followed by the port without leading zeros.</summary>

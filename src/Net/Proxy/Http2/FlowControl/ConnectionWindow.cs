@@ -9,11 +9,12 @@ internal struct ConnectionWindow
     // Consumed bytes are returned to the peer in steps of this size.
     private const int MinUpdate = 512 * 1024;
 
-    // While memory is low, window updates are withheld once the streams' unread bytes exceed their window growth by this much.
+    // While memory is low, the connection sends no window updates if its streams hold too many unread bytes. The threshold is this value
+    // plus the amount by which the streams' windows have grown.
     private const int MaxUnread = 1024 * 1024;
 
     private int _receivable;
-    private int _credit;        // received, and not yet returned to the peer
+    private int _credit;        // bytes received but not yet granted again by WINDOW_UPDATE
     private int _unread;
 
     /// <summary>The remaining send window.</summary>

@@ -6,7 +6,10 @@ namespace HaActors.Net.Proxy.Http2.FlowControl;
 /// </summary>
 internal struct ReceiveWindow(MemoryBudget budget)
 {
-    /// <summary>Allows 200 MB/s over a round trip of 40 ms. Linux gives a TCP connection 6 MB by default.</summary>
+    /// <summary>
+    /// The largest stream window. It allows 200 MB/s over a round trip of 40 ms. For comparison, Linux allows a TCP connection 6 MB by
+    /// default.
+    /// </summary>
     public const int MaxSize = 8 * 1024 * 1024;
 
     private const int GrowthFactor = 4;
@@ -16,8 +19,8 @@ internal struct ReceiveWindow(MemoryBudget budget)
     private const int GrowBelow = 2;
     private const int ShrinkAbove = 16;
 
-    private int _available;     // the peer may send this much
-    private int _consumed;      // read, and not yet returned to the peer
+    private int _available;     // bytes that the peer may still send
+    private int _consumed;      // bytes read but not yet granted again by WINDOW_UPDATE
     private long _updatedAt;
 
     /// <summary>Bytes beyond the initial size. They are reserved in the budget.</summary>

@@ -8,8 +8,8 @@ internal unsafe struct SegmentQueue(StreamMemory memory)
 
     private byte* _first;
     private byte* _last;
-    private int _start;     // in the first segment
-    private int _end;       // in the last segment
+    private int _start;     // offset in the first segment
+    private int _end;       // offset in the last segment
 
     public int Count { get; private set; }
 

@@ -68,7 +68,7 @@ internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cach
         Add(":path"u8, line[(method + 1)..line.LastIndexOf((byte)' ')]);
         AddFields(fields);
         RequestsWebSocket &= line.StartsWith("GET "u8);
-        // The proxy accepts trailers from every server, and gRPC requires this header.
+        // Send "te: trailers": the proxy accepts trailers from every server, and gRPC requires this header.
         if (!isWebSocket)
             Add("te"u8, "trailers"u8);
         return 0;

@@ -138,7 +138,7 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
     {
         if (part is not null)
             return false;
-        // Truncating is safe: a value that does not fit here does not fit into the request line either.
+        // Truncating is safe: a value that does not fit here also makes the request line too long, so the request is rejected.
         if (!value.TryCopyTo(_pseudo.AsSpan(_used)))
             value = value[..(_pseudo.Length - _used)];
         value.CopyTo(_pseudo.AsSpan(_used));

@@ -12,7 +12,7 @@ internal static class BasicCredentials
     {
         var scheme = "basic "u8;
         var position = 0;
-        // With two headers, a server might take the user's name from the one that was not verified.
+        // Reject a request with two Authorization headers, because a server might take the user's name from the one that was not verified.
         if (!request.TryGetNextHeader("authorization"u8, ref position, out var value)
             || request.TryGetNextHeader("authorization"u8, ref position, out _)
             || value.Length < scheme.Length

@@ -46,7 +46,7 @@ internal sealed class LoginService(HttpAction.ForwardAuth settings, LoopBackend 
         AddUnlessSet(ref writer, added, "X-Forwarded-For"u8, address[..AddressText.Write(source.AddressBytes, address)]);
         if (!added.Contains("X-Forwarded-Uri"u8))
         {
-            // Normalized, so that /public/../admin does not pass the service's own rule for /public.
+            // Send the normalized path, so that /public/../admin does not match the login service's own rule for /public.
             writer.Add("X-Forwarded-Uri: "u8);
             writer.Add(request.NormalizedPath);
             writer.Add(request.Query);

@@ -116,7 +116,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
 
     private bool TryQueue(HttpAction.BasicAuth action, ReadOnlySpan<byte> credentials)
     {
-        // An IPv6 client can choose any address in its /64.
+        // Identify an IPv6 client by its /64, because it can choose any address in that network.
         var address = session.Endpoints.Source.AddressBytes;
         var client = (ushort)StableHash.Of(address[..Math.Min(address.Length, 8)]);
         var check = new PasswordCheck(

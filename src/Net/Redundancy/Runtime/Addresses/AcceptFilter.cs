@@ -13,7 +13,7 @@ internal sealed class AcceptFilter(CrashCleanupList vips, Notifier notifier, Nft
 
     private static readonly TimeSpan ClosingDelay = TimeSpan.FromMicroseconds(RedundancyMachine.MaxHandoverTime) + TimeSpan.FromSeconds(1);
 
-    private IPAddress[] _denied = [];       // in the active rules
+    private IPAddress[] _denied = [];       // the addresses that the active rules block
     private bool _hasRules;
 
     /// <summary>Updates the rules to match the open VIPs.</summary>

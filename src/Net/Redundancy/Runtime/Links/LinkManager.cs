@@ -128,7 +128,7 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
         }
 
         if (info is not { HasCarrier: true })
-            return;     // repeated when the link is back
+            return;     // the lookup is repeated when the link is back
         if (!info.LinkLocal.IsNone)
             loop.Post(() => loop.Links.OnV6Available(link, info));
         if (info.IsDuplicateDetectionDone && !info.LinkLocal.IsNone)
