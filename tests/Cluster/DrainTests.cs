@@ -5,7 +5,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class DrainTests
 {
     [Fact]
-    public async Task Drained_node_stays_empty_after_a_restart_and_a_leader_crash()
+    public async Task Drained_node_gets_no_vips_after_a_restart_and_a_leader_crash()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(4);

@@ -37,7 +37,7 @@ public sealed class GuardianTests
     [Theory]
     [InlineData("counters", false)]
     [InlineData("health", true)]
-    public async Task Stopped_child_is_restarted_and_only_a_critical_one_restarts_the_others(string name, bool isCritical)
+    public async Task Stopped_child_actor_is_restarted_and_its_siblings_restart_only_if_it_is_critical(string name, bool isCritical)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);

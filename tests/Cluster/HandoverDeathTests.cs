@@ -16,7 +16,7 @@ public sealed class HandoverDeathTests
     [InlineData("redirect", false)]
     [InlineData("draining", true)]
     [InlineData("draining", false)]
-    public async Task Move_leaves_an_owner_and_no_state_when_either_node_crashes_in_any_step(string step, bool ownerDies)
+    public async Task Crash_of_either_node_during_a_vip_move_leaves_an_owner_and_no_handover_state(string step, bool ownerDies)
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(3) };
         await cluster.StartAsync(3);

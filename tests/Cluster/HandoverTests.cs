@@ -7,7 +7,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class HandoverTests
 {
     [Fact]
-    public async Task Move_is_prepared_and_cleaned_up_on_both_nodes()
+    public async Task Vip_move_sets_up_and_removes_connection_handover_on_both_nodes()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);
@@ -25,7 +25,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Move_happens_although_the_system_cannot_keep_connections()
+    public async Task Vip_moves_even_if_connection_handover_is_unsupported()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);

@@ -7,7 +7,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class IntentTests
 {
     [Fact]
-    public async Task Commands_from_both_sides_of_a_partition_merge_and_a_conflict_names_the_loser()
+    public async Task Commands_from_both_sides_of_a_partition_merge_and_a_discarded_command_is_reported()
     {
         await using var cluster = new TestCluster { CanPartition = true };
         await cluster.StartAsync(3);
@@ -31,7 +31,7 @@ public sealed class IntentTests
     }
 
     [Fact]
-    public async Task Stored_intent_of_one_node_reaches_all_and_is_planned()
+    public async Task Drain_command_persisted_on_one_node_takes_effect_when_that_node_joins()
     {
         var stored = OperatorIntent.Empty.Merge(
             [IntentEntry.After(null, new IntentKey(IntentKey.Drain, "h2"), OperatorIntent.Drained, 1, "h3")]);

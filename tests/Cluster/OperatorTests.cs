@@ -193,7 +193,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
-    public async Task Stick_entries_wait_for_the_table_of_their_backend()
+    public async Task Replicated_stick_entries_are_applied_once_the_stick_table_exists()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
@@ -249,7 +249,7 @@ public sealed class OperatorTests
         $"pools of {servers} everywhere");
 
     [Fact]
-    public async Task Tables_agree_on_all_nodes()
+    public async Task All_nodes_report_the_same_vip_node_and_server_status()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);

@@ -8,7 +8,7 @@ public sealed class PairTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Survivor_remains_a_cluster_and_the_restarted_node_takes_only_its_share(bool leaderDies)
+    public async Task Surviving_node_takes_all_vips_and_the_restarted_node_takes_back_only_its_share(bool leaderDies)
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);

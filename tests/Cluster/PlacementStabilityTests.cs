@@ -59,7 +59,7 @@ public sealed class PlacementStabilityTests
     }
 
     [Fact]
-    public async Task Events_explain_and_what_if_reflect_a_failover()
+    public async Task Failover_is_reflected_in_the_events_explain_and_what_if_commands()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);

@@ -46,7 +46,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public async Task Closed_connection_makes_only_the_successors_suspect_the_owner()
+    public async Task Closed_peer_connection_makes_only_the_next_ranked_node_suspect_the_vip_owner()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);

@@ -39,7 +39,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task Bans_stick_entries_and_events_pass_to_and_from_a_node_of_the_first_release()
+    public async Task Bans_stick_entries_and_events_replicate_to_and_from_a_version_0_1_node()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);

@@ -84,7 +84,7 @@ public sealed class HoconConfigTests
     }
 
     [Fact]
-    public void Null_is_a_value_and_its_text_is_null()
+    public void Key_set_to_null_exists_and_GetString_returns_null()
     {
         var config = HoconConfigurationFactory.ParseString("a = null");
         Assert.True(config.HasPath("a"));

@@ -30,14 +30,14 @@ public sealed class HoconIncludeTests
 
     /// <summary>A key set in both files is not tested: in Hocon 2.0.4 the included value wins even over a later one.</summary>
     [Fact]
-    public void Include_adds_its_keys_to_those_beside_it()
+    public void Included_keys_are_merged_with_the_surrounding_keys()
     {
         var config = Parse("a = 1\ninclude \"x\"\nc = 3", ("x", "b = 2"));
         Assert.Equal((1, 2, 3), (config.GetInt("a"), config.GetInt("b"), config.GetInt("c")));
     }
 
     [Fact]
-    public void Include_inside_an_object_resolves_its_substitutions_there() =>
+    public void Include_inside_an_object_resolves_substitutions_relative_to_that_object() =>
         Assert.Equal(1, Parse("z { include \"x\" }", ("x", "a = 1, b = ${a}")).GetInt("z.b"));
 
     [Fact]

@@ -89,7 +89,7 @@ public sealed class HoconStandInTests
         Assert.Equal("1 and 1", HoconConfigurationFactory.ParseString("a = ${b} and ${b}, b = 1").GetString("a"));
 
     [Fact]
-    public void PrettyPrint_escapes_what_needs_it()
+    public void PrettyPrint_escapes_special_characters_in_keys_and_values()
     {
         const string value = "say \"x\"\\\n\t";
         var config = HoconConfigurationFactory.ParseString("\"k.e y\" = \"\"\"say \"x\"\\\n\t\"\"\"");

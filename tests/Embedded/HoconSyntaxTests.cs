@@ -22,11 +22,11 @@ public sealed class HoconSyntaxTests
     [InlineData("a { x = 1 }\na { y = 2 }", "a.x", "1")]
     [InlineData("a { x = 1 } { x = 2 }", "a.x", "2")]
     [InlineData("a = http ${b}/end\nb = x", "a", "http x/end")]
-    public void Text_is_read_at_its_path(string text, string path, string expected) =>
+    public void Each_syntax_form_yields_the_expected_string_value(string text, string path, string expected) =>
         Assert.Equal(expected, HoconConfigurationFactory.ParseString(text).GetString(path));
 
     [Fact]
-    public void Scalar_between_two_objects_hides_the_first()
+    public void Scalar_assigned_between_two_objects_prevents_their_merge()
     {
         var config = HoconConfigurationFactory.ParseString("a { x = 1 }\na = 2\na { y = 3 }");
         Assert.False(config.HasPath("a.x"));
@@ -40,7 +40,7 @@ public sealed class HoconSyntaxTests
     [InlineData("a = [1, 2]\na = ${a} [3]")]
     [InlineData("a = [1] [2, 3]")]
     [InlineData("a { 0 = 1, 1 = 2, 2 = 3 }")]
-    public void List_forms_are_equal(string text) =>
+    public void All_list_syntaxes_parse_to_the_same_list(string text) =>
         Assert.Equal([1, 2, 3], HoconConfigurationFactory.ParseString(text).GetIntList("a"));
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class HoconSyntaxTests
     [InlineData("x = 1\na = ${b}\nb = ${a}", 3)]
     [InlineData("a = *", 1)]
     [InlineData("a = [1] x", 1)]
-    public void Error_has_the_line(string text, int line)
+    public void Parse_error_reports_a_line_number(string text, int line)
     {
         var error = Assert.Throws<HoconParserException>(() => HoconConfigurationFactory.ParseString(text));
         // The stand-in reports the unclosed opening token; the package reports the end of the text.
@@ -91,7 +91,7 @@ public sealed class HoconSyntaxTests
     }
 
     [Fact]
-    public void Empty_text_is_refused_and_empty_braces_are_not()
+    public void Empty_input_is_rejected_but_an_empty_object_is_accepted()
     {
         Assert.Throws<HoconParserException>(() => HoconConfigurationFactory.ParseString(""));
         Assert.True(HoconConfigurationFactory.ParseString("{}").IsEmpty);

@@ -40,7 +40,7 @@ public sealed class DynamicServerTests
     }
 
     [Fact]
-    public async Task Nodes_share_their_containers_and_keep_the_last_list_of_a_failed_engine()
+    public async Task Nodes_share_discovered_containers_and_keep_the_last_list_when_Docker_fails()
     {
         using DockerStandIn one = new(Container("a", 81)), two = new(Container("b", 82));
         await using var cluster = new TestCluster { Backend = Discovering(one) };
@@ -80,7 +80,7 @@ public sealed class DynamicServerTests
     }
 
     [Fact]
-    public async Task Added_server_gets_the_agent_of_the_server_defaults()
+    public async Task Added_server_inherits_the_agent_check_from_the_server_defaults()
     {
         var health = ServerHealthSettings.None with { Agent = new AgentSettings(null, 9, TimeSpan.FromMilliseconds(50), "") };
         var backend = Samples.Backend with { ServerDefaults = Samples.Backend.ServerDefaults with { Health = health } };

@@ -125,7 +125,7 @@ public sealed class BackendReloadTests
     }
 
     [Fact]
-    public async Task Unchanged_backend_still_follows_checks_and_operator_commands()
+    public async Task Backend_unchanged_by_a_reload_still_reacts_to_health_checks_and_operator_commands()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);

@@ -69,7 +69,7 @@ public sealed class ReloadTests
     }
 
     [Fact]
-    public async Task Reload_keeps_connections_on_the_previous_owner()
+    public async Task Reload_does_not_disturb_connections_draining_on_the_previous_vip_owner()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         var (from, to) = await MovedAsync(cluster);

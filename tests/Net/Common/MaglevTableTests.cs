@@ -33,7 +33,7 @@ public sealed class MaglevTableTests
     }
 
     [Fact]
-    public void Hash_of_a_client_and_its_server_are_the_same_in_every_version()
+    public void Client_hash_and_selected_server_are_stable_across_versions()
     {
         var table = Table([100, 100, 100, 100, 100]);
 
@@ -46,7 +46,7 @@ public sealed class MaglevTableTests
     [InlineData(3)]
     [InlineData(10)]
     [InlineData(50)]
-    public void Loss_of_a_server_moves_little_beyond_its_own_share(int count)
+    public void Removing_a_server_remaps_at_most_6_percent_of_the_table_among_other_servers(int count)
     {
         var all = Entries(Table([.. Enumerable.Repeat(100, count)]));
         for (var lost = 0; lost < Math.Min(count, 5); lost++)
@@ -61,7 +61,7 @@ public sealed class MaglevTableTests
     }
 
     [Fact]
-    public void Change_of_one_weight_moves_little_beyond_the_change()
+    public void Changing_one_weight_remaps_at_most_6_percent_of_the_table_from_other_servers()
     {
         var before = Entries(Table([100, 100, 100, 100]));
         var after = Entries(Table([100, 100, 100, 50]));

@@ -29,7 +29,7 @@ public sealed class TimerWheelTests
     }
 
     [Fact]
-    public void Deadline_beyond_the_horizon_fires_at_the_horizon()
+    public void Deadline_beyond_the_range_of_the_wheel_fires_at_the_end_of_the_range()
     {
         var timer = new Recorder(this);
         _wheel.Set(timer, long.MaxValue);
@@ -86,7 +86,7 @@ public sealed class TimerWheelTests
     }
 
     [Fact]
-    public void Late_loop_fires_everything_once()
+    public void Each_overdue_timer_fires_once_when_the_wheel_advances_late()
     {
         var timers = Enumerable.Range(0, 100).Select(_ => new Recorder(this)).ToArray();
         for (var i = 0; i < timers.Length; i++)
@@ -100,7 +100,7 @@ public sealed class TimerWheelTests
     }
 
     [Fact]
-    public void Late_loop_ends_although_timers_set_themselves_to_the_horizon_again()
+    public void Late_advance_fires_each_timer_once_even_if_timers_reschedule_themselves()
     {
         var timers = Enumerable.Range(0, 20).Select(_ => new Recorder(this)).ToArray();
         foreach (var timer in timers)

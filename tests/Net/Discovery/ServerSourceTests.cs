@@ -17,7 +17,7 @@ public sealed class ServerSourceTests : IDisposable
     [InlineData("10.0.0.1:80\tbackup weight=0 maxconn=5", "10-0-0-1_80 10.0.0.1:80 weight=0 maxconn=5 backup")]
     [InlineData("[::1]:80\napp.test:81", "0--1_80 [::1]:80|app-test_81 app.test:81")]
     [InlineData("# none", "")]
-    public async Task File_yields_entries_that_survive_their_text_form(string text, string expected)
+    public async Task Server_file_entries_are_parsed_and_round_trip_through_ToString(string text, string expected)
     {
         using var source = new FileSource(Write("list", text));
         var servers = (await source.LookUpAsync()).Servers!.Value;
@@ -35,7 +35,7 @@ public sealed class ServerSourceTests : IDisposable
     [InlineData("s2 10.0.0.1:80 weight=257", "0-256")]
     [InlineData("s2 10.0.0.1:80 check", "check")]
     [InlineData("s1 10.0.0.2:80", "duplicate")]
-    public async Task Invalid_line_fails_the_lookup_and_is_named(string line, string expected)
+    public async Task Invalid_line_fails_the_lookup_with_its_file_name_and_line_number(string line, string expected)
     {
         using var source = new FileSource(Write("list", $"s1 10.0.0.1:80\n{line}"));
         var result = await source.LookUpAsync();
@@ -52,7 +52,7 @@ public sealed class ServerSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task Folder_follows_its_server_files_and_skips_other_files()
+    public async Task Folder_source_reads_its_current_server_files_and_skips_other_files()
     {
         using var source = new FileSource(_folder.FullName);
         Write("b.servers", "b 10.0.0.2:80");

@@ -56,7 +56,8 @@ public sealed class KernelForwardingTests
     [SkippableTheory]
     [InlineData(BalanceAlgorithm.Source, 1)]
     [InlineData(BalanceAlgorithm.RoundRobin, 0)]
-    public Task Conntrack_is_liberal_only_while_connections_can_move_between_nodes(BalanceAlgorithm balance, int expected) => Run(nft =>
+    public Task Conntrack_tcp_be_liberal_is_set_only_while_connections_can_move_between_nodes(BalanceAlgorithm balance, int expected) =>
+        Run(nft =>
     {
         const string liberal = "net/netfilter/nf_conntrack_tcp_be_liberal";
         using (var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance))
@@ -81,7 +82,8 @@ public sealed class KernelForwardingTests
     [InlineData(0, 100)]
     [InlineData(50, 1_000)]
     [InlineData(30_000, 10_000)]
-    public void Pause_after_a_slow_poll_is_capped(long took, long pause) => Assert.Equal(pause, KernelForwarding.PauseAfter(took));
+    public void Pause_between_polls_grows_with_the_poll_duration_up_to_10_seconds(long took, long pause) =>
+        Assert.Equal(pause, KernelForwarding.PauseAfter(took));
 
     [SkippableFact]
     public Task Rejected_frontend_leaves_no_kernel_state() => Run(nft =>
@@ -117,7 +119,7 @@ public sealed class KernelForwardingTests
     });
 
     [SkippableFact]
-    public Task Next_start_cleans_up_after_a_crash_without_a_guard() => Run(nft =>
+    public Task Next_start_removes_kernel_state_left_by_a_crash() => Run(nft =>
     {
         Assert.True(nft.TryRun($"add table inet {ForwardScript.Table}", out _));
         using (var crashed = new Nft())

@@ -19,12 +19,12 @@ public sealed class AgentStateTests
     [InlineData("0%\tdrain", false, 0, null, AdminState.Drain, "")]
     [InlineData("99999999999% maxconn:-1 maxconn: sideways %", false, 100, null, AdminState.Ready, "")]
     [InlineData("", false, 100, null, AdminState.Ready, "")]
-    public void Each_token_changes_its_own_field(
+    public void Each_agent_reply_keyword_changes_only_its_own_field(
         string line, bool isDown, int weight, int? maxConnections, AdminState admin, string reason) =>
         Assert.Equal(new AgentState(isDown, weight, maxConnections, admin, reason), AgentState.Initial.After(line));
 
     [Fact]
-    public void Fields_are_kept_until_a_token_changes_them()
+    public void Fields_keep_their_values_until_a_later_agent_reply_changes_them()
     {
         var state = AgentState.Initial.After("down 50% maxconn:5").After("drain");
         Assert.Equal(new AgentState(true, 50, 5, AdminState.Drain, "down"), state);

@@ -79,7 +79,7 @@ public sealed class DatabaseLoginTests
     [Theory]
     [InlineData("secret", "f490e76f66d9d86665ce54d98c78d0acfe2fb0b08b423da807144873d30b312c")]
     [InlineData("secret2", "abc3934a012cf342e876071c8ee202de51785b430258a7a0138bc79c4d800bc6")]
-    public void Sha2_proof_matches_other_clients(string password, string proof) => Assert.Equal(
+    public void Mysql_sha2_password_scramble_matches_known_test_vectors(string password, string proof) => Assert.Equal(
         proof,
         Convert.ToHexStringLower(MysqlLogin.ScrambleSha2(
             Encoding.ASCII.GetBytes(password), [10, 47, 74, 111, 75, 73, 34, 48, 88, 76, 114, 74, 37, 13, 3, 80, 82, 2, 23, 21])));

@@ -128,6 +128,6 @@ public sealed class HealthCounterTests
     }
 
     [Fact]
-    public void Sudden_death_with_a_fall_of_one_is_down() => Assert.Equal(
+    public void Sudden_death_marks_the_server_down_when_fall_is_1() => Assert.Equal(
         new HealthCounter(Down, 0), new HealthCounter(Up, 0).AfterTrafficError(TrafficErrorAction.SuddenDeath, Check with { Fall = 1 }));
 }

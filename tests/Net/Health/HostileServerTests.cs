@@ -93,7 +93,7 @@ public sealed class HostileServerTests
     }
 
     [Fact]
-    public async Task Silence_is_L7TOUT()
+    public async Task Silent_server_fails_the_check_with_L7TOUT()
     {
         using var server = ScriptedServer.SendingAndStayingOpen("");
         await EachAsync(AllKinds, async kind =>

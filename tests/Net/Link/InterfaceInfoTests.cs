@@ -14,7 +14,7 @@ public sealed class InterfaceInfoTests
     }
 
     [SkippableFact]
-    public Task Host_scoped_address_is_a_vip_and_one_with_a_lifetime_is_not() => TestNetworkNamespace.Run(() =>
+    public Task Own_addresses_exclude_host_scoped_vips_but_include_addresses_with_a_lifetime() => TestNetworkNamespace.Run(() =>
     {
         TestNetworkNamespace.Ip("addr add 10.77.0.11/24 dev eth0 valid_lft 600 preferred_lft 600");
         TestNetworkNamespace.Ip("addr add 10.77.0.101/32 dev eth0 scope host");
@@ -28,5 +28,5 @@ public sealed class InterfaceInfoTests
     [InlineData("nosuch0")]
     [InlineData("")]
     [InlineData("a-name-that-no-interface-can-have")]
-    public void Unknown_name_is_null(string name) => Assert.Null(InterfaceInfo.Find(name));
+    public void Unknown_interface_name_returns_null(string name) => Assert.Null(InterfaceInfo.Find(name));
 }

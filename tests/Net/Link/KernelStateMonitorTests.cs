@@ -22,7 +22,7 @@ public sealed class KernelStateMonitorTests
     }
 
     [Fact]
-    public void Value_that_the_kernel_does_not_keep_is_reported_once()
+    public void Setting_that_cannot_be_restored_is_reported_once()
     {
         _states.Add(new KernelState("setting", () => false, () => null));
 
@@ -50,7 +50,7 @@ public sealed class KernelStateMonitorTests
     });
 
     [SkippableFact]
-    public Task Loopback_address_without_an_origin_is_not_missing() => TestNetworkNamespace.Run(() =>
+    public Task Loopback_address_without_an_origin_tag_is_not_reported_as_missing() => TestNetworkNamespace.Run(() =>
     {
         using var loopback = new LoopbackAddresses();
         Assert.Equal(0, loopback.Add(IPAddress.Parse("10.0.0.1"), TimeSpan.FromMinutes(1)));
@@ -67,7 +67,7 @@ public sealed class KernelStateMonitorTests
     [SkippableTheory]
     [InlineData("10.0.0.1")]
     [InlineData("fd00::1")]
-    public Task Loopback_address_of_the_operator_stays(string address) => TestNetworkNamespace.Run(() =>
+    public Task Loopback_address_added_by_the_operator_is_not_removed(string address) => TestNetworkNamespace.Run(() =>
     {
         TestNetworkNamespace.Ip("link set lo up");
         TestNetworkNamespace.Ip($"addr add {address} dev lo");
@@ -94,7 +94,7 @@ public sealed class KernelStateMonitorTests
     [InlineData("-net/ipv4/conf/*/arp_ignore=1", 1)]
     [InlineData("# net.ipv4.conf.eth0.arp_ignore = 1", 0)]
     [InlineData("net.ipv4.conf.eth0.arp_ignore = 1\nnet.ipv4.conf.eth0.arp_ignore = 0", 0)]
-    public Task Setting_that_the_machine_configures_is_not_reverted(string file, int expected) => TestNetworkNamespace.Run(() =>
+    public Task Setting_configured_in_a_sysctl_file_is_not_reverted(string file, int expected) => TestNetworkNamespace.Run(() =>
     {
         var root = Directory.CreateTempSubdirectory();
         try

@@ -32,7 +32,7 @@ public sealed class HostNamesTests
     }
 
     [Fact]
-    public async Task Servers_that_share_a_name_have_an_address_each()
+    public async Task Servers_that_share_a_host_name_get_different_addresses()
     {
         _resolve = () => ["10.0.0.11", "10.0.0.2", "10.0.0.2"];
 
@@ -54,7 +54,7 @@ public sealed class HostNamesTests
     }
 
     [Fact]
-    public async Task Address_stays_while_it_is_among_those_found()
+    public async Task Current_address_is_kept_while_DNS_still_returns_it()
     {
         await _names.FindAsync("web.example");
 

@@ -20,7 +20,7 @@ public sealed class TemplateTests
     }
 
     [Fact]
-    public void Address_that_returns_gets_its_server_back()
+    public void Address_that_reappears_in_DNS_is_assigned_to_its_previous_server()
     {
         var node = new Node(startedAt: 1);
         node.Resolve("21 22 23");
@@ -39,7 +39,7 @@ public sealed class TemplateTests
     }
 
     [Fact]
-    public void Node_that_starts_later_follows_the_others()
+    public void Node_that_starts_later_adopts_the_address_assignment_of_its_peer()
     {
         var (first, late) = (new Node(startedAt: 1), new Node(startedAt: 2));
         first.Resolve("21 22 23");
@@ -52,7 +52,7 @@ public sealed class TemplateTests
     }
 
     [Fact]
-    public void Nodes_with_different_name_servers_keep_their_servers_and_stop_sending()
+    public void Nodes_with_different_DNS_results_keep_their_own_assignments_without_endless_updates()
     {
         var (one, other) = (new Node(startedAt: 1), new Node(startedAt: 2));
         one.Resolve("21 22");

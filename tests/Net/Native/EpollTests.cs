@@ -47,7 +47,7 @@ public sealed class EpollTests : IDisposable
     }
 
     [Fact]
-    public void Several_events_keep_their_tokens_apart()
+    public void Simultaneous_events_are_each_returned_with_their_own_token()
     {
         using var other = new EventFd();
         _epoll.Add(_event.Fd, EpollEvents.In, 1);
@@ -83,7 +83,7 @@ public sealed class EpollTests : IDisposable
     }
 
     [Fact]
-    public void Removed_descriptor_is_silent()
+    public void Removed_descriptor_reports_no_events()
     {
         _epoll.Add(_event.Fd, EpollEvents.In, 1);
         _epoll.Remove(_event.Fd);

@@ -8,7 +8,7 @@ namespace HaActors.Net.Tests.Passwords;
 public sealed class PasswordVerifierTests
 {
     [Fact]
-    public void Client_with_many_checks_is_limited_and_does_not_delay_another()
+    public void Client_with_many_pending_password_checks_is_limited_and_does_not_delay_other_clients()
     {
         var (verifier, users) = (new PasswordVerifier(), new UserList(new Dictionary<string, string>()));
         var (completed, proceed) = (new BlockingCollection<int>(), new ManualResetEventSlim());

@@ -7,7 +7,7 @@ public sealed class CallBudgetTests
     private readonly SteppedClock _clock = new();
 
     [Fact]
-    public void An_hour_has_no_more_calls_than_the_limit()
+    public void Calls_per_hour_never_exceed_the_limit()
     {
         var (budget, calls) = (new CallBudget(100, _clock), 0);
         for (; _clock.Seconds < 3600; _clock.Seconds++)
@@ -16,7 +16,7 @@ public sealed class CallBudgetTests
     }
 
     [Fact]
-    public void Routine_calls_leave_a_reserve()
+    public void Routine_calls_leave_part_of_the_budget_for_urgent_calls()
     {
         var budget = new CallBudget(100, _clock);
         Assert.Equal((25, 25), (SpendAll(budget, isUrgent: false), SpendAll(budget, isUrgent: true)));

@@ -16,7 +16,7 @@ public sealed class HetznerTests : IDisposable
     private readonly ScriptedApi _api = new();
 
     [Fact]
-    public async Task Cloud_finds_an_IPv6_network_on_a_later_page_and_reports_that_it_is_blocked()
+    public async Task Cloud_API_query_finds_an_IPv6_network_on_a_later_page_and_reports_it_as_blocked()
     {
         var cloud = Create(
             ProviderType.HetznerCloud,
@@ -44,7 +44,7 @@ public sealed class HetznerTests : IDisposable
     }
 
     [Fact]
-    public async Task Dedicated_claim_succeeds_if_the_address_is_already_routed()
+    public async Task Robot_API_claim_succeeds_if_the_failover_IP_is_already_routed()
     {
         var robot = Create(
             ProviderType.HetznerDedicated,
@@ -62,14 +62,15 @@ public sealed class HetznerTests : IDisposable
     [InlineData(429, "", "HTTP 429", true)]
     [InlineData(502, """{"error":"a:b"}""", "HTTP 502", false)]
     [InlineData(200, "<html>", "the response is not a JSON object", false)]
-    public async Task Error_shows_only_its_code_and_a_rate_limit_pauses_all_calls(int status, string body, string error, bool pauses)
+    public async Task API_error_omits_the_response_text_and_a_rate_limit_error_pauses_all_calls(
+        int status, string body, string error, bool pauses)
     {
         Assert.Equal(error, await FailureOf(Create(ProviderType.HetznerDedicated, (status, body)).ClaimAsync(Address, default)));
         Assert.Equal(pauses, !_budget.TrySpend(isUrgent: true));
     }
 
     [Fact]
-    public async Task Dedicated_does_not_repeat_a_rejected_login_until_the_file_changes()
+    public async Task Rejected_Robot_API_login_is_not_retried_until_the_credentials_file_changes()
     {
         var robot = Create(ProviderType.HetznerDedicated, (401, ""), (200, "{}"));
         await FailureOf(robot.ClaimAsync(Address, default));
@@ -81,7 +82,7 @@ public sealed class HetznerTests : IDisposable
     }
 
     [Fact]
-    public async Task Dedicated_tries_a_wrong_login_once_for_all_addresses()
+    public async Task Concurrent_Robot_API_queries_try_wrong_credentials_only_once()
     {
         var (robot, respond) = (Create(ProviderType.HetznerDedicated, (401, ""), (401, ""), (401, "")), new TaskCompletionSource());
         _api.MayRespond = respond.Task;

@@ -41,7 +41,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Brief_owner_does_not_claim()
+    public void Node_that_owns_the_vip_only_briefly_does_not_claim_the_route()
     {
         OwnUntil(0.4);
         _state.SetOwner(false, _now);
@@ -74,7 +74,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Claims_without_effect_back_off_until_a_conflict_ends()
+    public void Ineffective_route_claims_back_off_until_the_end_of_an_address_conflict()
     {
         _afterClaim = Elsewhere;
         OwnUntil(50);
@@ -94,7 +94,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Confirmed_route_counts_during_an_outage_until_there_is_a_rival()
+    public void Confirmed_route_stays_valid_during_an_API_outage_until_an_address_conflict()
     {
         OwnUntil(100);
         _fails = _ => true;
@@ -138,7 +138,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Claim_that_takes_effect_after_a_move_is_late_until_the_route_leaves_again()
+    public void Claim_that_takes_effect_after_the_vip_moved_is_flagged_until_the_route_moves_away()
     {
         LoseVipDuringClaim();
         RunUntil(5);
@@ -154,7 +154,7 @@ public sealed class RouteStateTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Late_claim_without_effect_expires_after_the_timeout(bool isApiDown)
+    public void Claim_still_pending_after_the_vip_moved_expires_after_the_timeout(bool isApiDown)
     {
         LoseVipDuringClaim();
         _fails = _ => isApiDown;
@@ -165,7 +165,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Confirmed_claim_is_not_late_after_a_move()
+    public void Confirmed_claim_is_not_flagged_as_late_after_the_vip_moves()
     {
         OwnUntil(2);
         _state.SetOwner(false, _now);

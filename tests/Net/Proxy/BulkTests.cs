@@ -68,7 +68,7 @@ public sealed class BulkTests
     }
 
     [Fact]
-    public async Task Killed_session_with_bytes_in_its_pipe_does_not_pass_them_to_the_next()
+    public async Task Bytes_left_in_the_pipe_of_a_killed_session_do_not_leak_into_the_next_session()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();

@@ -24,7 +24,7 @@ public sealed class DataPlaneTests
     }
 
     [Fact]
-    public void Server_stats_objects_are_reused_until_a_server_is_used()
+    public void Server_stats_snapshot_is_cached_until_a_server_gets_traffic()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();
@@ -54,7 +54,7 @@ public sealed class DataPlaneTests
     }
 
     [Fact]
-    public void Replaced_pool_takes_new_connections_while_open_ones_keep_their_server()
+    public void New_connections_use_the_new_pool_while_open_connections_keep_their_server()
     {
         using var plane = new ProxyFixture();
         using var before = plane.Listen();
@@ -132,7 +132,7 @@ public sealed class DataPlaneTests
     }
 
     [Fact]
-    public void Connections_over_the_limit_wait_until_one_ends()
+    public void Connections_over_maxconn_wait_until_another_connection_closes()
     {
         using var plane = new ProxyFixture(loops: 2, maxConnections: 3);
         using var listener = plane.Listen();

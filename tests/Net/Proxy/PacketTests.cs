@@ -74,7 +74,7 @@ public sealed class PacketTests
     }
 
     [Fact]
-    public void Bytes_of_a_client_complete_the_handshake_with_the_server()
+    public void First_client_bytes_are_sent_with_the_final_ACK_of_the_server_handshake()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();

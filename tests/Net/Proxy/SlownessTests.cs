@@ -149,7 +149,7 @@ public sealed class SlownessTests
 
     // A client that reads a little now and then is not idle.
     [Fact]
-    public async Task Reader_that_is_slow_gets_everything()
+    public async Task Slow_client_receives_the_complete_response()
     {
         using var plane = new ProxyFixture(
             loops: 1, timeouts: new TrafficTimeouts(TestTimeout, TimeSpan.FromSeconds(5), TestTimeout), http: new HttpSettings());
@@ -200,7 +200,7 @@ public sealed class SlownessTests
 
     // Both sides have the same timeout, so the side that was active last is not the one to blame.
     [Fact]
-    public void Idle_after_a_reader_catches_up_counts_as_a_client_timeout()
+    public void Idle_session_after_a_slow_client_catches_up_ends_with_a_client_timeout()
     {
         using var plane = new ProxyFixture(loops: 1, timeouts: new TrafficTimeouts(TestTimeout, 4 * Short, 4 * Short));
         using var listener = plane.Listen();

@@ -19,7 +19,7 @@ public sealed class SoakTests
     }
 
     [Fact]
-    public void Thousand_sessions_at_once_each_get_their_own_bytes()
+    public void Thousand_concurrent_sessions_each_receive_their_own_data()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();

@@ -183,7 +183,7 @@ public sealed class TcpRelayTests
     }
 
     [Fact]
-    public void Server_with_a_full_queue_runs_into_the_connect_timeout()
+    public void Server_with_a_full_accept_queue_causes_a_connect_timeout()
     {
         using var plane = new ProxyFixture(timeouts: new TrafficTimeouts(Short, TestTimeout, TestTimeout));
         using var full = new FullServer();

@@ -10,7 +10,7 @@ public sealed class BackupStateTests
     private static readonly RedundancyParameters Delayed = Default with { PreemptDelay = 5_000_000 };
 
     [Fact]
-    public void Dead_master_does_not_restart_the_timer_of_a_released_address()
+    public void Master_dead_event_does_not_restart_the_takeover_timer_after_a_priority_0_advert()
     {
         var backup = In(VipState.Backup);
         backup.ReceiveAdvert(0);
@@ -19,10 +19,10 @@ public sealed class BackupStateTests
     }
 
     [Fact]
-    public void Dead_master_is_ignored_until_a_master_is_known() => Assert.Equal("", Started().Apply(MasterDead));
+    public void Master_dead_event_is_ignored_while_no_master_is_known() => Assert.Equal("", Started().Apply(MasterDead));
 
     [Fact]
-    public void Late_timer_after_the_master_died_is_extended_once()
+    public void Takeover_timer_that_fires_late_after_the_master_died_is_extended_only_once()
     {
         var backup = In(VipState.Backup);
         backup.Apply(MasterDead);
@@ -44,7 +44,7 @@ public sealed class BackupStateTests
     }
 
     [Fact]
-    public void Promotion_does_not_replace_the_takeover_of_a_released_address()
+    public void Priority_increase_does_not_change_a_takeover_pending_after_a_priority_0_advert()
     {
         var backup = In(VipState.Backup);
         backup.ReceiveAdvert(0);
@@ -62,7 +62,7 @@ public sealed class BackupStateTests
     }
 
     [Fact]
-    public void New_interval_applies_to_the_timeout_only_until_a_master_is_known()
+    public void New_advert_interval_changes_the_master_down_timer_only_while_no_master_is_known()
     {
         var (alone, following) = (Started(), In(VipState.Backup));
         alone.Parameters = following.Parameters = Default with { Interval = 1_000_000 };

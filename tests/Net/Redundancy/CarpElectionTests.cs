@@ -30,7 +30,7 @@ public sealed class CarpElectionTests
     [InlineData(3, 1, 0, 0)]        // slower than our timeout
     [InlineData(255, 255, 0, 0)]    // bow-out
     [InlineData(1, 0, 1, 0)]        // OpenBSD's demotion takes precedence
-    public void Advert_becomes_a_priority(byte advBase, byte advSkew, byte demotion, byte priority)
+    public void Advskew_and_demotion_of_an_advert_map_to_a_VRRP_priority(byte advBase, byte advSkew, byte demotion, byte priority)
     {
         var e = AdvertEvent(advBase, advSkew, demotion, AdvBase);
         Assert.Equal((priority, CarpFrames.Source), (e.Priority, e.Source));
@@ -38,13 +38,14 @@ public sealed class CarpElectionTests
     }
 
     [Fact]
-    public void Bow_out_counts_however_slow_this_node_is() => Assert.Equal(0, AdvertEvent(255, 255, 0, 100 * AdvBase).Priority);
+    public void Bow_out_advert_maps_to_priority_0_even_with_a_long_local_advbase() =>
+        Assert.Equal(0, AdvertEvent(255, 255, 0, 100 * AdvBase).Priority);
 
     [Theory]
     [InlineData(1, 0, VipState.Backup)]       // faster
     [InlineData(1, 155, VipState.Master)]     // slower
     [InlineData(2, 0, VipState.Master)]       // advbase counts before advskew
-    public void Faster_node_becomes_or_stays_master(byte advBase, byte advSkew, VipState expected)
+    public void Master_yields_only_to_a_node_with_a_shorter_advert_interval(byte advBase, byte advSkew, VipState expected)
     {
         var machine = MachineDriver.In(VipState.Master, MachineDriver.Carp);
         machine.Apply(AdvertEvent(advBase, advSkew, 0, AdvBase));
@@ -55,11 +56,11 @@ public sealed class CarpElectionTests
     [InlineData(0x0a4d000c, 0x0a4d000b, false)]
     [InlineData(0x0a4d000b, 0x0a4d000c, true)]
     [InlineData(0x0a4d010b, 0x0a4d000c, true)]     // the last byte is compared first, as in ucarp
-    public void Lower_address_stays_when_both_are_equally_fast(uint other, uint own, bool yields) =>
+    public void Lower_address_wins_when_advert_intervals_are_equal(uint other, uint own, bool yields) =>
         Assert.Equal(yields, Election.Carp.YieldsTie(other, own));
 
     [Fact]
-    public void Released_or_demoted_master_is_succeeded_even_without_preempt()
+    public void Backup_takes_over_from_a_demoted_master_even_without_preempt()
     {
         var machine = MachineDriver.In(VipState.Backup, MachineDriver.Carp with { Preempt = false });
         Assert.Equal("MasterDown=3601562", machine.Apply(AdvertEvent(1, 200, 0, AdvBase)));
@@ -69,7 +70,7 @@ public sealed class CarpElectionTests
     }
 
     [Fact]
-    public void Masters_interval_is_not_learned()
+    public void Backup_does_not_adopt_the_advert_interval_of_the_master()
     {
         var machine = MachineDriver.In(VipState.Backup, MachineDriver.Carp with { Preempt = false });
         Assert.Equal("MasterDown=3601562", machine.Apply(AdvertEvent(3, 0, 0, AdvBase)));

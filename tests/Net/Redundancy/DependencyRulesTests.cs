@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Redundancy;
 public sealed partial class DependencyRulesTests
 {
     [Fact]
-    public void Wire_and_machines_import_nothing_that_has_a_clock_or_does_io()
+    public void Wire_formats_and_state_machines_use_no_clock_or_IO()
     {
         string[] allowed =
         [
@@ -38,7 +38,7 @@ public sealed partial class DependencyRulesTests
             file => Assert.Contains("/src/Net/Native/", file.Path, StringComparison.Ordinal));
 
     [Fact]
-    public void Only_one_file_names_the_capture_library() =>
+    public void Only_one_source_file_references_SharpPcap() =>
         Assert.Equal(
             "PcapLinkPort.cs",
             Path.GetFileName(Assert.Single(Sources(""), file => file.Text.Contains("using SharpPcap;", StringComparison.Ordinal)

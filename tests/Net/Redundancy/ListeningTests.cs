@@ -15,21 +15,21 @@ public sealed class ListeningTests
     public ListeningTests() => Assert.Equal("stop remove MasterDown=1443750", _machine.Apply(RedundancyEventKind.Startup));
 
     [Fact]
-    public void Planned_priority_increase_shortens_listening_to_the_owner_reply_time()
+    public void Planned_priority_increase_shortens_the_startup_wait_for_a_master()
     {
         Assert.Equal("MasterDown=215625", _machine.Apply(RedundancyEvent.NewPriority(214, isPlanned: true)));
         Assert.Equal("MasterDown=153125", _machine.Apply(RedundancyEvent.NewPriority(254, isPlanned: true)));
     }
 
     [Fact]
-    public void Plan_does_not_shorten_listening_while_another_host_has_the_address()
+    public void Startup_wait_is_not_shortened_while_another_host_has_the_address()
     {
         Assert.Equal("MasterDown=3609375", _machine.Apply(RedundancyEventKind.AddressAnswered));
         Assert.Equal("", _machine.Apply(RedundancyEvent.NewPriority(254, isPlanned: true)));
     }
 
     [Fact]
-    public void Track_change_or_low_planned_rank_does_not_shorten_listening()
+    public void Track_change_or_low_planned_priority_does_not_shorten_the_startup_wait()
     {
         Assert.Equal("", _machine.Apply(RedundancyEvent.NewPriority(150)));
         Assert.Equal("", _machine.Apply(RedundancyEvent.NewPriority(101, isPlanned: true)));
@@ -43,7 +43,8 @@ public sealed class ListeningTests
     [InlineData(Interval, 0, true)]
     [InlineData(MachineDriver.Interval, 1_000_000, true)]
     [InlineData(Interval, 1_000_000, false)]
-    public void Other_nodes_listen_for_as_long_as_adverts_take(long interval, long throttledInterval, bool hasSegment)
+    public void Startup_wait_is_not_shortened_with_fast_or_unthrottled_adverts_or_without_probing(
+        long interval, long throttledInterval, bool hasSegment)
     {
         var machine =
             new MachineDriver(Many with { Interval = interval, ThrottledInterval = throttledInterval, CanProbeOwner = hasSegment }, 100);

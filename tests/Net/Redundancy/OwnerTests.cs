@@ -12,7 +12,7 @@ public sealed class OwnerTests
     [InlineData(RedundancyEventKind.Startup, TransitionCause.Startup)]
     [InlineData(RedundancyEventKind.LinkUp, TransitionCause.LinkUp)]
     [InlineData(RedundancyEventKind.FaultCleared, TransitionCause.FaultCleared)]
-    public void Owner_is_master_without_waiting(RedundancyEventKind kind, TransitionCause cause)
+    public void Address_owner_becomes_master_immediately(RedundancyEventKind kind, TransitionCause cause)
     {
         var machine = new MachineDriver(Default, Owner);
         Assert.Equal("stop advert:255 add garp GarpRound=10000 Advert=50000", machine.Apply(kind));

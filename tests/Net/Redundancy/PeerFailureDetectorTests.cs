@@ -66,7 +66,7 @@ public sealed class PeerFailureDetectorTests
     }
 
     [Fact]
-    public void Process_that_is_silent_after_its_connections_have_closed_has_ended()
+    public void Process_is_declared_ended_if_its_connections_close_and_its_heartbeats_stop()
     {
         var state = PeerFailureDetector.Step(In(Alive), new PeerEvent(Closed, Now), out _);
         state = PeerFailureDetector.Step(state, new PeerEvent(Due, state.Due), out _);
@@ -109,7 +109,7 @@ public sealed class PeerFailureDetectorTests
     }
 
     [Fact]
-    public void Pause_raises_the_timeout_to_150_percent_of_its_length_for_a_day()
+    public void Peer_pause_raises_the_timeout_to_150_percent_of_the_pause_for_one_day()
     {
         var state = AfterSilence(In(Alive), 200_000, sequence: 2);
         Assert.Equal(300_000, PeerFailureDetector.SuspectTimeout(state));

@@ -27,11 +27,11 @@ public sealed class PeerTimeoutTests
     [Theory]
     [InlineData(10 * Second, Start + (11 * Second))]
     [InlineData((10 * Second) + 1, long.MaxValue)]
-    public void Unproven_peer_is_probed_every_second_until_it_is_silent_for_10_s(long silence, long due) =>
+    public void Peer_that_never_replied_is_probed_every_second_until_10_s_without_heartbeats(long silence, long due) =>
         Assert.Equal(due, Step(Unproven, Due, silence).Due);
 
     [Fact]
-    public void Heartbeat_resumes_the_probes_of_an_unproven_peer() =>
+    public void Heartbeat_resumes_probing_of_a_peer_that_never_replied() =>
         Assert.Equal(Start + (21 * Second), Step(Step(Unproven, Due, 11 * Second), Heartbeat, 20 * Second, 2).Due);
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class PeerTimeoutTests
     [InlineData(2, 1, 144_000)]
     [InlineData(2, 2, 0)]
     [InlineData(1, 0, 0)]
-    public void Silence_is_a_pause_if_a_probe_timed_out_and_less_than_half_of_the_heartbeats_were_lost(int probes, int lost, long pause)
+    public void Heartbeat_gap_counts_as_a_peer_pause_if_a_probe_timed_out_and_under_half_were_lost(int probes, int lost, long pause)
     {
         var probing = Alive with { Phase = PeerPhase.Probing, ProbesSent = probes };
 

@@ -15,7 +15,7 @@ public sealed class SuspicionTests
     }
 
     [Fact]
-    public void Master_that_replies_is_followed_as_before()
+    public void Advert_from_a_suspected_master_cancels_the_fast_takeover()
     {
         var machine = Suspecting();
         Assert.Equal("MasterDown=180468", machine.ReceiveAdvert(200));
@@ -27,7 +27,7 @@ public sealed class SuspicionTests
         Assert.Equal("", Suspecting().Apply(RedundancyEventKind.MasterSuspected));
 
     [Fact]
-    public void Late_thread_waits_once_more_and_only_once()
+    public void Takeover_timer_that_fires_late_is_extended_only_once()
     {
         var machine = Suspecting();
         Assert.Equal("MasterDown=4000", machine.Fire(RedundancyTimer.MasterDown, lateness: 2_001));
@@ -43,7 +43,7 @@ public sealed class SuspicionTests
     }
 
     [Fact]
-    public void Lower_master_that_replies_is_preempted_after_the_usual_delay()
+    public void Suspected_lower_priority_master_that_replies_is_preempted_only_after_the_preempt_delay()
     {
         var machine = In(VipState.Backup, Default with { PreemptDelay = 1_000_000 });
         machine.Apply(RedundancyEventKind.MasterSuspected);
@@ -52,7 +52,7 @@ public sealed class SuspicionTests
     }
 
     [Fact]
-    public void False_suspicion_moves_nothing_and_a_correct_one_shortens_the_gap()
+    public void Suspecting_a_live_master_changes_nothing_and_suspecting_a_dead_master_speeds_up_failover()
     {
         for (var seed = 0; seed < 50; seed++)
         {

@@ -40,7 +40,7 @@ public sealed class ThrottledMachineTests
     }
 
     [Fact]
-    public void Advert_request_only_extends_a_run_of_fast_adverts()
+    public void Advert_request_during_fast_adverts_only_extends_the_fast_period()
     {
         var master = In(VipState.Master, Throttled);
         SendAdverts(master, 19);
@@ -65,7 +65,7 @@ public sealed class ThrottledMachineTests
     }
 
     [Fact]
-    public void Stall_does_not_delay_the_takeover_of_a_released_address()
+    public void Master_stall_does_not_delay_the_takeover_after_a_priority_0_advert()
     {
         var backup = BackupOfSlowMaster();
 

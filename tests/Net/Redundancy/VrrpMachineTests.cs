@@ -10,7 +10,7 @@ public sealed class VrrpMachineTests
     private const string Preemption = "stop add garp GarpRound=10000 advert:100 Advert=50000";
 
     [Fact]
-    public void Released_address_is_taken_after_skew_time()
+    public void Backup_takes_over_after_skew_time_on_a_priority_0_advert()
     {
         var machine = In(VipState.Backup);
         machine.ReceiveAdvert(0);
@@ -28,7 +28,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Further_adverts_of_a_master_about_to_be_preempted_do_not_postpone_it()
+    public void Further_lower_priority_adverts_do_not_postpone_a_pending_preemption()
     {
         var machine = In(VipState.Backup);
         machine.ReceiveAdvert(99);
@@ -46,7 +46,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Yielding_masters_last_advert_disturbs_no_third_node()
+    public void Backup_ignores_a_lower_priority_advert_from_a_node_other_than_the_master()
     {
         var machine = In(VipState.Backup);
         Assert.Equal("", machine.ReceiveAdvert(50, source: Lower));
@@ -54,7 +54,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Without_preempt_a_lower_master_is_followed()
+    public void Backup_without_preempt_accepts_a_lower_priority_master()
     {
         var machine = In(VipState.Backup, Default with { Preempt = false });
         Assert.Equal("MasterDown=180468", machine.ReceiveAdvert(1));
@@ -62,7 +62,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Preempt_delay_runs_once_while_the_lower_master_lives()
+    public void Preempt_delay_is_not_restarted_by_further_lower_priority_adverts()
     {
         var machine = In(VipState.Backup, Default with { PreemptDelay = 1_000_000 });
         Assert.Equal("MasterDown=180468 PreemptDelay=1000000", machine.ReceiveAdvert(99));
@@ -105,7 +105,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Preempt_delay_does_not_keep_a_leaving_master_waiting()
+    public void Preempt_delay_does_not_apply_to_a_master_that_is_shutting_down()
     {
         var machine = In(VipState.Backup, Default with { PreemptDelay = 1_000_000 });
         Assert.Equal("MasterDown=30468", machine.ReceiveAdvert(1));
@@ -132,7 +132,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Burst_of_three_rounds_ends_and_a_challenge_is_answered_with_another_round()
+    public void Master_sends_three_garp_rounds_and_one_more_after_a_lower_priority_advert()
     {
         var machine = In(VipState.Master);
         machine.Fire(RedundancyTimer.GarpRound);
@@ -142,7 +142,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Masters_interval_is_learned()
+    public void Backup_adopts_the_advert_interval_of_the_master()
     {
         var machine = In(VipState.Backup);
         Assert.Equal("MasterDown=3609375", machine.ReceiveAdvert(200, interval: 1_000_000));
@@ -164,11 +164,11 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Slightly_late_thread_takes_over_at_once() =>
+    public void Slightly_late_master_down_timer_is_not_extended() =>
         Assert.Equal(Takeover, In(VipState.Backup).Fire(RedundancyTimer.MasterDown, lateness: 25_000));
 
     [Fact]
-    public void Advert_allows_a_new_timer_extension()
+    public void Late_timer_can_be_extended_again_after_a_new_advert()
     {
         var machine = In(VipState.Backup);
         machine.Fire(RedundancyTimer.MasterDown, lateness: 50_000);
@@ -177,7 +177,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Raised_and_lowered_again_backup_follows_as_before()
+    public void Lowering_the_priority_again_cancels_a_pending_preemption()
     {
         var machine = In(VipState.Backup);
         machine.Apply(RedundancyEvent.NewPriority(210));
@@ -187,7 +187,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Bursts_and_refreshes_follow_the_schedule()
+    public void Garp_bursts_and_refreshes_follow_the_configured_schedule()
     {
         var machine = In(VipState.Backup, Default with { Garp = Garp with { Delay = 5_000_000, Refresh = 60_000_000, RefreshRepeat = 2 } });
         Assert.Equal(Takeover + " GarpBurst=5000000 GarpRefresh=60000000", machine.Fire(RedundancyTimer.MasterDown));
@@ -198,7 +198,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Lower_master_triggers_the_lower_prio_garp_burst_and_one_delayed_repeat()
+    public void Lower_priority_advert_triggers_a_garp_burst_and_one_delayed_repeat()
     {
         var machine =
             In(VipState.Master, Default with { Garp = Garp with { Repeat = 1, LowerPrioRepeat = 2, LowerPrioDelay = 5_000_000 } });
@@ -210,7 +210,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Lower_master_may_be_left_without_an_announcement()
+    public void Lower_priority_advert_triggers_no_garp_when_lower_prio_repeat_is_0()
     {
         var machine = In(VipState.Master, Default with { Garp = Garp with { LowerPrioRepeat = 0, LowerPrioDelay = 5_000_000 } });
         Assert.Equal("advert:100 Advert=50000", machine.ReceiveAdvert(99));
@@ -272,14 +272,14 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Handover_of_slow_adverts_takes_a_second_at_most()
+    public void Handover_timeout_is_capped_at_one_second_for_long_advert_intervals()
     {
         var machine = In(VipState.Master, Default with { Interval = 1_000_000 });
         Assert.StartsWith("Handover=1000000 ", machine.Apply(RedundancyEventKind.Shutdown), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Steps_allocate_nothing()
+    public void State_machine_steps_do_not_allocate()
     {
         var backup = In(VipState.Backup).State;
         var state = backup;

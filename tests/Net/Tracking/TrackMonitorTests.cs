@@ -16,7 +16,7 @@ public sealed class TrackMonitorTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void File_counts_when_its_number_changes()
+    public void File_track_updates_when_the_number_in_the_file_changes()
     {
         var path = Path.Combine(_folder, "number");
         using var board = Start(Track(new FileTarget(path)));
@@ -39,7 +39,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Script_exit_code_decides_and_HA_TRACK_is_set()
+    public void Script_gets_HA_TRACK_and_its_exit_code_determines_the_track_state()
     {
         var flag = Path.Combine(_folder, "flag");
         using var board = Start(Track(Shell($"echo \"$HA_TRACK says so\"; test ! -e {flag}")));
@@ -78,7 +78,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Init_fail_begins_as_failed_and_rises()
+    public void Track_with_init_fail_starts_as_failed_and_recovers_after_rise_successes()
     {
         using var board = Start(Track(Shell("true"), weight: -30) with { InitFail = true, Rise = 2 });
         Expect(new(false, -30), pending: true);
@@ -87,7 +87,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Reversed_script_must_fail()
+    public void Reversed_track_passes_when_its_script_fails()
     {
         using var board = Start(Track(Shell("false")) with { Reverse = true });
         Expect(new(true, 0), pending: true);
@@ -125,7 +125,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Changed_track_keeps_its_effect_until_the_first_poll_and_unchanged_ones_continue()
+    public void Reconfigured_track_keeps_its_effect_until_its_first_poll_and_other_tracks_keep_running()
     {
         var path = Path.Combine(_folder, "number");
         var script = Track(Shell("false")) with { Name = "s" };

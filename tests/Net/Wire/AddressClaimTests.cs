@@ -12,7 +12,7 @@ public sealed class AddressClaimTests
     [Theory]
     [InlineData(ArpFrame.Request)]
     [InlineData(ArpFrame.Reply)]
-    public void Gratuitous_ARP_is_a_claim_without_a_requester(ushort operation) =>
+    public void Gratuitous_ARP_is_parsed_as_an_address_claim_without_a_requester(ushort operation) =>
         Assert.Equal(new AddressClaim(V4, Mac, default), Read(Frame(frame => ArpFrame.WriteGratuitous(frame, operation, Mac, V4.V4))));
 
     [Fact]
@@ -21,7 +21,7 @@ public sealed class AddressClaimTests
             new AddressClaim(V4, Mac, default), Read(Frame(frame => ArpFrame.WriteRequest(frame, Mac, V4.V4, Requester, 0xc0000201))));
 
     [Fact]
-    public void Reply_identifies_the_requester()
+    public void ARP_reply_or_solicited_neighbour_advert_identifies_the_requester()
     {
         var frame = Frame(frame => ArpFrame.WriteRequest(frame, Mac, V4.V4, Requester, 0xc0000201));
         frame[EthernetHeader.Size + 7] = (byte)ArpFrame.Reply;
@@ -34,14 +34,14 @@ public sealed class AddressClaimTests
 
     // RFC 5227 section 1.1; RFC 4861 section 4.3.
     [Fact]
-    public void Probe_and_solicitation_claim_nothing()
+    public void ARP_probe_and_neighbour_solicitation_are_not_address_claims()
     {
         Assert.Null(Read(Frame(frame => ArpFrame.WriteRequest(frame, Mac, 0, MacAddress.Broadcast, V4.V4))));
         Assert.Null(Read(Frame(frame => NeighbourAdvert.WriteUnicastSolicitation(frame, Mac, V6, Requester, Ipv6Frames.Source))));
     }
 
     [Fact]
-    public void Adverts_are_not_claim_candidates()
+    public void VRRP_adverts_are_not_treated_as_address_claims()
     {
         Assert.False(AddressClaim.IsCandidate(VrrpFrames.Good()));
         Assert.False(AddressClaim.IsCandidate(Ipv6Frames.Good()));

@@ -10,7 +10,7 @@ public sealed class ArpFrameTests
     [Theory]
     [InlineData(ArpFrame.Request, "ffffffffffff02000000000108060001080006040001020000000001c0000264ffffffffffffc0000264")]
     [InlineData(ArpFrame.Reply, "ffffffffffff02000000000108060001080006040002020000000001c0000264020000000001c0000264")]
-    public void Gratuitous_forms_are_byte_exact(ushort operation, string expected)
+    public void Gratuitous_ARP_request_and_reply_match_the_expected_bytes(ushort operation, string expected)
     {
         var frame = new byte[ArpFrame.FrameSize];
         Assert.Equal(frame.Length, ArpFrame.WriteGratuitous(frame, operation, Mac, 0xc0000264));
@@ -28,7 +28,7 @@ public sealed class ArpFrameTests
     }
 
     [Fact]
-    public void Short_or_foreign_frames_are_refused()
+    public void Truncated_or_non_Ethernet_ARP_frames_are_rejected()
     {
         var frame = new byte[ArpFrame.FrameSize];
         ArpFrame.WriteGratuitous(frame, ArpFrame.Request, Mac, 1);

@@ -22,7 +22,7 @@ public sealed class CarpAdvertTests
 
     /// <summary>Computed by hand from FreeBSD's carp_hmac_generate with Python's hmac; ucarp's own frame is below.</summary>
     [Fact]
-    public void Message_is_as_derived_by_hand_from_the_sources() => Assert.Equal(
+    public void Written_message_matches_the_expected_bytes() => Assert.Equal(
         "212a000700010ca6" + "0123456789abcdef" + "055c5da8911cf2a311659afb98e4e262b116747e",
         Convert.ToHexStringLower(CarpFrames.Good().AsSpan(34)));
 
@@ -68,7 +68,7 @@ public sealed class CarpAdvertTests
     }
 
     [Fact]
-    public void Bow_out_is_advbase_and_advskew_of_255()
+    public void Advert_with_advbase_and_advskew_255_is_parsed_as_a_bow_out()
     {
         Assert.Equal(DropReason.None, CarpFrames.Read(CarpFrames.Good(advBase: 255, advSkew: 255), out var advert));
         Assert.True(advert.IsBowOut);
@@ -77,7 +77,7 @@ public sealed class CarpAdvertTests
     }
 
     [Fact]
-    public void Demotion_of_openbsd_is_read()
+    public void OpenBSD_demotion_counter_is_parsed()
     {
         Assert.Equal(DropReason.None, CarpFrames.Read(WithVrrpByte(CarpFrames.Good(), 4, 3), out var advert));
         Assert.Equal(3, advert.Demotion);
@@ -94,11 +94,11 @@ public sealed class CarpAdvertTests
 
     [Theory]
     [MemberData(nameof(Rejected))]
-    public void Each_rule_rejects_with_its_own_reason(DropReason reason, byte[] frame) =>
+    public void Each_kind_of_invalid_frame_is_rejected_with_its_own_drop_reason(DropReason reason, byte[] frame) =>
         Assert.Equal(reason, CarpFrames.Read(frame, out _));
 
     [Fact]
-    public void Truncation_at_every_length_is_a_short_frame() =>
+    public void Frame_truncated_at_any_length_is_rejected_as_too_short() =>
         CodecAssert.RejectsTruncation(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class CarpAdvertTests
         CodecAssert.RejectsBitFlips(CarpFrames.Good(), 34, frame => CarpFrames.Read(frame, out _));
 
     [Fact]
-    public void Counter_and_digest_are_bound_to_each_other()
+    public void Changing_any_byte_of_the_counter_or_digest_fails_authentication()
     {
         for (var offset = 8; offset < CarpAdvert.Size; offset++)
         {

@@ -50,7 +50,7 @@ public sealed class Ipv6AdvertTests
 
     [Theory]
     [MemberData(nameof(Rejected))]
-    public void Each_rule_rejects_with_its_own_reason(DropReason reason, byte[] frame) =>
+    public void Each_kind_of_invalid_frame_is_rejected_with_its_own_drop_reason(DropReason reason, byte[] frame) =>
         Assert.Equal(reason, VrrpAdvert.TryRead(frame, out _));
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class Ipv6AdvertTests
 
     /// <summary>Computed from FreeBSD's carp_hmac_generate with Python's hmac; no peer that speaks CARP over IPv6 runs on Linux.</summary>
     [Fact]
-    public void Carp_is_as_derived_by_hand_from_the_sources() => Assert.Equal(
+    public void Written_carp_message_matches_the_expected_bytes() => Assert.Equal(
         "212a000700016fbe" + "0123456789abcdef" + "a156ec5e919961a4ed9c8ca4b0a8df56dc226992",
         Convert.ToHexStringLower(Carp(CarpKey()).AsSpan(MessageOffset)));
 
@@ -79,7 +79,7 @@ public sealed class Ipv6AdvertTests
     }
 
     [Fact]
-    public void Truncation_at_every_length_is_a_short_frame()
+    public void Frame_truncated_at_any_length_is_rejected_as_too_short()
     {
         CodecAssert.RejectsTruncation(Good(), frame => VrrpAdvert.TryRead(frame, out _));
         CodecAssert.RejectsTruncation(Carp(CarpKey()), frame => CarpFrames.Read(frame, out _));

@@ -40,7 +40,7 @@ public sealed class NeighbourAdvertTests
     [InlineData(55, 1)]     // code
     [InlineData(77, 2)]     // checksum
     [InlineData(79, 0)]     // option without length
-    public void Other_frames_are_refused(int offset, byte value) =>
+    public void Frames_that_are_not_valid_neighbour_adverts_are_rejected(int offset, byte value) =>
         Assert.False(NeighbourAdvert.TryRead(With(Keepalived(), offset, value), out _));
 
     [Fact]

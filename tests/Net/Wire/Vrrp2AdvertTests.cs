@@ -23,7 +23,7 @@ public sealed class Vrrp2AdvertTests
     };
 
     [Fact]
-    public void Message_is_as_derived_by_hand_from_the_rfc() => Assert.Equal(
+    public void Written_message_matches_the_bytes_derived_from_the_RFC() => Assert.Equal(
         "213364010001b865" + "c0000264" + "0000000000000000",
         Convert.ToHexStringLower(Frame(password: []).AsSpan(34)));
 
@@ -65,10 +65,12 @@ public sealed class Vrrp2AdvertTests
 
     [Theory]
     [MemberData(nameof(Rejected))]
-    public void Each_rule_rejects_with_its_own_reason(DropReason reason, byte[] frame) => Assert.Equal(reason, Read(frame, out _));
+    public void Each_kind_of_invalid_frame_is_rejected_with_its_own_drop_reason(DropReason reason, byte[] frame) =>
+        Assert.Equal(reason, Read(frame, out _));
 
     [Fact]
-    public void Truncation_at_every_length_is_a_short_frame() => CodecAssert.RejectsTruncation(Frame(), frame => Read(frame, out _));
+    public void Frame_truncated_at_any_length_is_rejected_as_too_short() =>
+        CodecAssert.RejectsTruncation(Frame(), frame => Read(frame, out _));
 
     [Fact]
     public void Random_bytes_never_throw_and_pass_only_by_checksum_collision() =>

@@ -34,11 +34,11 @@ public sealed class VrrpAdvertTests
     [Theory]
     [InlineData(VrrpChecksum.PseudoHeader, "3133640100640572c0000264")]
     [InlineData(VrrpChecksum.MessageOnly, "313364010064a802c0000264")]
-    public void Message_is_as_derived_by_hand_from_the_rfc(VrrpChecksum checksum, string message) =>
+    public void Written_message_matches_the_bytes_derived_from_the_RFC(VrrpChecksum checksum, string message) =>
         Assert.Equal(message, Convert.ToHexStringLower(Good(checksum).AsSpan(34)));
 
     [Fact]
-    public void Headers_are_those_of_section_5_1()
+    public void Ethernet_and_IP_headers_follow_the_VRRP_RFC()
     {
         var frame = Good();
         Assert.Equal("01005e0000120200000000010800", Convert.ToHexStringLower(frame.AsSpan(0, 14)));
@@ -80,11 +80,11 @@ public sealed class VrrpAdvertTests
 
     [Theory]
     [MemberData(nameof(Rejected))]
-    public void Each_rule_rejects_with_its_own_reason(DropReason reason, byte[] frame) =>
+    public void Each_kind_of_invalid_frame_is_rejected_with_its_own_drop_reason(DropReason reason, byte[] frame) =>
         Assert.Equal(reason, VrrpAdvert.TryRead(frame, out _));
 
     [Fact]
-    public void Every_reason_of_the_codec_is_in_the_table()
+    public void Every_parser_drop_reason_has_a_test_case()
     {
         DropReason[] ofReceiver =
         [
@@ -95,7 +95,7 @@ public sealed class VrrpAdvertTests
     }
 
     [Fact]
-    public void Truncation_at_every_length_is_a_short_frame() =>
+    public void Frame_truncated_at_any_length_is_rejected_as_too_short() =>
         CodecAssert.RejectsTruncation(Good(), frame => VrrpAdvert.TryRead(frame, out _));
 
     [Fact]

@@ -25,14 +25,14 @@ public sealed class WireAddressTests
     }
 
     [Fact]
-    public void Default_is_no_address_of_either_family()
+    public void Default_value_is_neither_IPv4_nor_IPv6()
     {
         WireAddress none = default;
         Assert.Equal((true, false, false), (none.IsNone, none.IsV4, none.IsV6));
     }
 
     [Fact]
-    public void Order_is_that_of_the_bytes_on_the_wire()
+    public void Addresses_sort_in_network_byte_order()
     {
         string[] ascending =
             ["10.0.0.1", "10.0.0.2", "192.0.2.1", "255.255.255.255", "2001:db8::1", "2001:db8:0:1::", "fe80::1", "fe80::ff:fe00:0"];

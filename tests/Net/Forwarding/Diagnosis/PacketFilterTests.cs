@@ -36,7 +36,7 @@ public sealed class PacketFilterTests
         Assert.Null(Filter(policy, forward, user).FindDrop(Path));
 
     [Fact]
-    public void Server_on_this_machine_does_not_pass_the_forward_chain() =>
+    public void Forward_chain_drop_is_not_reported_for_a_local_server() =>
         Assert.Null(Filter("drop", "", "").FindDrop(Path with { Output = "lo" }));
 
     [Theory]

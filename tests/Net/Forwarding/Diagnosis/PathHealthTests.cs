@@ -7,7 +7,7 @@ public sealed class PathHealthTests
     private readonly PathHealth _health = new();
 
     [Fact]
-    public void Losses_count_only_after_a_minute_without_a_connection_and_expire()
+    public void Lost_connections_are_reported_after_a_minute_without_a_success_and_the_report_expires()
     {
         Assert.Null(Update(0, translated: 1, passed: 1));
         Assert.Null(Update(30, translated: 50, passed: 1));
@@ -16,7 +16,7 @@ public sealed class PathHealthTests
     }
 
     [Fact]
-    public void Finding_is_reported_until_most_later_connections_succeed()
+    public void Diagnosed_problem_is_reported_until_most_later_connections_succeed()
     {
         Assert.Null(Update(0, translated: 1000, passed: 1000));
         Assert.Equal("cause", Update(1, translated: 1000, passed: 1000, "cause"));
@@ -25,7 +25,7 @@ public sealed class PathHealthTests
     }
 
     [Fact]
-    public void Fixed_finding_clears_the_problem_without_a_client()
+    public void Problem_clears_without_new_traffic_once_its_cause_is_fixed()
     {
         Assert.Equal("cause", Update(0, translated: 10, passed: 0, "cause"));
         Assert.Null(Update(1, translated: 10, passed: 0));

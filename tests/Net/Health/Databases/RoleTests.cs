@@ -10,7 +10,7 @@ public sealed class RoleTests
     private static readonly CheckSettings Check = new(new TcpProbeSettings(), Second, Second, Second, Second, 3, 2);
 
     [Fact]
-    public void Change_of_role_applies_at_once_and_a_failing_standby_never_becomes_usable()
+    public void Role_change_applies_immediately_and_a_failing_standby_never_becomes_usable()
     {
         var standby = new HealthCounter(HealthState.Up, 0).AfterOtherRole(Check);
         Assert.Equal((HealthState.Standby, false), (standby.State, standby.IsUsable));
@@ -35,7 +35,8 @@ public sealed class RoleTests
     [InlineData("Seconds_Behind_Source", "6", ProbeCode.L7STS)]
     [InlineData("Seconds_Behind_Source", null, ProbeCode.L7STS)]
     [InlineData("Other", "0", ProbeCode.L7RSP)]
-    public async Task Mysql_replica_is_judged_by_its_slowest_channel(string column, string? lag, ProbeCode expected) =>
+    public async Task Mysql_replica_check_uses_the_replication_channel_with_the_highest_lag(
+        string column, string? lag, ProbeCode expected) =>
         Assert.Equal(expected, await ProbeMysqlAsync(Result("Value", ["read_only", "ON"]), Result(column, ["a", "0"], ["b", lag])));
 
     private static async Task<ProbeCode> ProbeMysqlAsync(byte[] first, byte[] second)

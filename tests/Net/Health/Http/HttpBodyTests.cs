@@ -50,7 +50,7 @@ public sealed class HttpBodyTests
     [InlineData("HTTP/1.1 204 Empty\r\n\r\n", ProbeCode.L7RSP, "no \"is well\"")]
     [InlineData("HTTP/1.1 500 Broken\r\n\r\nall is well", ProbeCode.L7STS, "HTTP/1.1 500 Broken")]
     [InlineData("HTTP/1.1 100 C\r\n\r\nHTTP/1.1 200 OK\r\n\r\nall is well", ProbeCode.L7OK, "HTTP/1.1 200 OK")]
-    public async Task Text_must_be_in_the_body(string response, ProbeCode code, string detail) =>
+    public async Task Check_fails_unless_the_body_contains_the_expected_text(string response, ProbeCode code, string detail) =>
         await AssertResultAsync(Get with { ExpectedText = "is well" }, response, code, detail);
 
     [Theory]

@@ -14,7 +14,7 @@ public sealed class HttpHeadTests
     [InlineData("HTTP/1.1 101 Switching\r\n\r\n", 101)]
     [InlineData("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 404 Not Found\r\n\r\n", 404)]
     [InlineData("HTTP/1.1 103 Early\r\nLink: x\r\n\r\nHTTP/1.1 100 C\r\n\r\nHTTP/1.1 200 OK\r\n\r\n", 200)]
-    public void Whole_head_gives_the_final_status(string text, int status)
+    public void Complete_response_head_yields_the_final_status_code(string text, int status)
     {
         var head = Parse(text);
 
@@ -38,7 +38,7 @@ public sealed class HttpHeadTests
     public void Malformed_status_line_is_rejected(string text) => Assert.Equal(HttpHeadState.Bad, Parse(text).State);
 
     [Fact]
-    public void Every_truncation_waits_for_more()
+    public void Response_head_truncated_at_any_length_is_reported_as_partial()
     {
         const string whole = "HTTP/1.1 100 Continue\r\nA: b\r\n\r\nHTTP/1.1 200 OK\r\nServer: x\r\n\r\n";
         for (var length = 0; length < whole.Length; length++)

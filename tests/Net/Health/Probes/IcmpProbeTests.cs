@@ -11,7 +11,7 @@ public sealed class IcmpProbeTests
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
     [InlineData("localhost")]
-    public async Task Echo_is_answered(string host)
+    public async Task Ping_of_the_loopback_address_gives_L4OK(string host)
     {
         var result = await RunAsync(host, 10_000);
 

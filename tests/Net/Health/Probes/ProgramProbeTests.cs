@@ -25,7 +25,7 @@ public sealed class ProgramProbeTests : IDisposable
     [InlineData("echo disk full >&2; exit 1", ProbeCode.PROCERR, "exit code 1: disk full")]
     [InlineData("kill -9 $$", ProbeCode.PROCERR, "exit code 137")]
     [InlineData("cat; echo input ends", ProbeCode.PROCOK, "input ends")]
-    public async Task Exit_code_decides_and_the_first_line_is_shown(string script, ProbeCode code, string detail)
+    public async Task Exit_code_determines_the_result_and_the_first_output_line_is_the_detail(string script, ProbeCode code, string detail)
     {
         var result = await RunAsync(script);
 
@@ -73,7 +73,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Account_that_is_missing_is_a_failure_with_its_name()
+    public async Task Unknown_user_account_fails_the_probe_with_the_account_name()
     {
         var result = await RunAsync(new ProgramProbeSettings("/bin/true", [], TestTimeout) { User = "no_such_account" });
         Assert.Equal((ProbeCode.PROCERR, "cannot be started: there is no account no_such_account"), (result.Code, result.Detail));
@@ -137,7 +137,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Program_that_writes_megabytes_is_not_held_up()
+    public async Task Program_that_writes_megabytes_of_output_does_not_block()
     {
         var result = await RunAsync("head -c 8000000 /dev/zero | tr '\\0' x; exit 4");
 

@@ -30,7 +30,7 @@ public sealed class NotifyQueuesTests
     }
 
     [Fact]
-    public void Full_queue_drops_its_oldest_pair()
+    public void Full_queue_drops_its_two_oldest_waiting_notifications()
     {
         using var queues = Queues();
         for (var i = 0; i <= 11; i++)

@@ -108,7 +108,7 @@ public sealed class CheckSchedulerTests : IDisposable
     [InlineData(TrafficErrorAction.FailCheck, GoingDown)]
     [InlineData(TrafficErrorAction.SuddenDeath, GoingDown)]
     [InlineData(TrafficErrorAction.MarkDown, Down)]
-    public void Suspicion_changes_the_state_and_brings_the_next_probe_forward(TrafficErrorAction effect, HealthState state)
+    public void Traffic_error_changes_the_state_and_brings_the_next_probe_forward(TrafficErrorAction effect, HealthState state)
     {
         using var probes = new Probes();
         using var check = Start(Rare, probes);
@@ -122,7 +122,7 @@ public sealed class CheckSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void FastInter_suspicion_only_brings_the_next_probe_forward()
+    public void Traffic_error_with_action_FastInter_only_brings_the_next_probe_forward()
     {
         using var probes = new Probes();
         using var check = Start(Rare, probes);
@@ -137,7 +137,7 @@ public sealed class CheckSchedulerTests : IDisposable
     [Theory]
     [InlineData(ObserveLayer.Layer4, ProbeCode.L4CON)]
     [InlineData(ObserveLayer.Layer7, ProbeCode.L7STS)]
-    public void Suspicion_code_matches_the_observed_layer(ObserveLayer layer, ProbeCode code)
+    public void Traffic_error_code_matches_the_observed_layer(ObserveLayer layer, ProbeCode code)
     {
         using var probes = new Probes();
         using var check = Start(Rare with { Observe = layer }, probes);
@@ -236,7 +236,7 @@ public sealed class CheckSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Checks_that_start_together_spread_out()
+    public void Checks_that_start_together_are_spread_over_the_interval()
     {
         var begun = new ConcurrentDictionary<int, List<TimeSpan>>();
         var clock = Stopwatch.StartNew();

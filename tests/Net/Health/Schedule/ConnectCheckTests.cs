@@ -24,7 +24,7 @@ public sealed class ConnectCheckTests : IDisposable
     [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("localhost")]
-    public void Server_does_not_see_its_checks(string host)
+    public void Most_connect_checks_never_reach_the_accept_queue_of_the_server(string host)
     {
         using var server = Listening(IPAddress.Loopback);
         using var check = Start(Quick, Port(server), _ => { }, host);
@@ -96,7 +96,7 @@ public sealed class ConnectCheckTests : IDisposable
     }
 
     [Fact]
-    public void More_checks_than_one_batch_can_be_due_simultaneously()
+    public void All_checks_complete_when_more_than_one_batch_is_due_simultaneously()
     {
         const int checks = 600;
         using var server = Listening(IPAddress.Loopback);

@@ -27,7 +27,7 @@ public sealed class StarvedPoolTests : IDisposable
     private readonly ManualResetEventSlim _free = new();
 
     [Fact]
-    public void Probe_that_has_not_started_gives_no_result()
+    public void Probe_waiting_for_a_pool_thread_is_not_reported_as_timed_out()
     {
         // The pool grows by only one or two threads a second, so this saturates it.
         for (var i = 0; i < 400; i++)

@@ -60,7 +60,7 @@ public sealed class NetlinkAddressTableTests
     });
 
     [SkippableFact]
-    public Task Tentative_own_address_becomes_usable_immediately_and_permanently() => Run(() =>
+    public Task Skipping_duplicate_address_detection_makes_a_tentative_address_usable() => Run(() =>
     {
         // Without a carrier, duplicate address detection does not start.
         Ip("link set eth0 up");

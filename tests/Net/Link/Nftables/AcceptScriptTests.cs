@@ -21,6 +21,6 @@ public sealed class AcceptScriptTests
         AcceptScript.Build([.. new[] { "10.77.0.101", "2001:db8:77::101", "10.77.0.102", "10.77.0.101" }.Select(IPAddress.Parse)], ""));
 
     [Fact]
-    public void Without_addresses_there_is_no_table() =>
+    public void Empty_address_list_deletes_the_nftables_table() =>
         Assert.Equal("add table inet haactors_accept\ndelete table inet haactors_accept\n", AcceptScript.Build([], ""));
 }

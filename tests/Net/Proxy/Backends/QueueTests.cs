@@ -141,7 +141,7 @@ public sealed class QueueTests
     }
 
     [Fact]
-    public void Full_local_server_spills_to_others_and_gets_sessions_when_it_has_room()
+    public void Overflow_server_is_used_only_while_the_local_server_is_full()
     {
         using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen()];

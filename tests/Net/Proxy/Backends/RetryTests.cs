@@ -67,7 +67,7 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public void Server_that_comes_back_during_the_retries_takes_the_client()
+    public void Server_that_recovers_during_the_retries_receives_the_connection()
     {
         using var plane = new ProxyFixture(loops: 1, timeouts: QuickConnect);
         var pool = UnreachablePool(retries: 100);

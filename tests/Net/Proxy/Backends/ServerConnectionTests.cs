@@ -82,7 +82,7 @@ public sealed class ServerConnectionTests
     }
 
     [Fact]
-    public void First_request_that_cannot_be_sent_twice_gets_a_connection_of_its_own()
+    public void Non_idempotent_first_request_does_not_reuse_an_idle_server_connection()
     {
         using var plane = new HttpProxyFixture();
         (var first, var server) = plane.StartRequest();
@@ -94,7 +94,7 @@ public sealed class ServerConnectionTests
     }
 
     [Fact]
-    public void Server_close_gives_each_request_a_connection()
+    public void Server_close_option_opens_a_new_server_connection_for_each_request()
     {
         using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { ServerClose = true });
         using var client = plane.Connect();

@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Proxy.Frontends;
 public sealed class BindTransferTests
 {
     [Fact]
-    public void Frontend_that_takes_a_port_gets_the_connections_that_wait_there()
+    public void Frontend_that_takes_over_a_port_accepts_the_connections_queued_on_that_port()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
@@ -26,7 +26,7 @@ public sealed class BindTransferTests
     }
 
     [Fact]
-    public void Held_port_stays_open_until_it_is_taken_or_released()
+    public void Port_held_during_a_reload_stays_open_until_it_is_reassigned_or_released()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();

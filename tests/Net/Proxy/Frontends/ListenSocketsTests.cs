@@ -23,7 +23,7 @@ public sealed class ListenSocketsTests
     }
 
     [Fact]
-    public void Port_that_another_process_would_share_is_reported_as_in_use()
+    public void Port_bound_by_another_instance_is_reported_as_in_use()
     {
         using var plane = new ProxyFixture();
         using var second = new DataPlane(1);
@@ -32,7 +32,7 @@ public sealed class ListenSocketsTests
     }
 
     [Fact]
-    public void Any_address_is_written_as_in_the_configuration()
+    public void Bind_error_shows_the_wildcard_address_as_an_asterisk()
     {
         using var plane = new DataPlane(1);
         using var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -70,7 +70,7 @@ public sealed class ListenSocketsTests
     }
 
     [SkippableFact]
-    public void Both_families_share_a_port_without_sharing_the_socket()
+    public void IPv4_and_IPv6_wildcard_binds_can_use_the_same_port()
     {
         Skip.IfNot(Socket.OSSupportsIPv6, "this machine has no IPv6");
         using var plane = new DataPlane(2);

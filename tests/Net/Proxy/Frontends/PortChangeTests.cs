@@ -27,7 +27,7 @@ public sealed class PortChangeTests : IDisposable
     }
 
     [Fact]
-    public void Frontend_changes_from_all_addresses_to_one_and_back()
+    public void Bind_can_change_from_the_wildcard_to_a_specific_address_and_back()
     {
         var all = new IPEndPoint(IPAddress.Any, _one.Port);
         Open("www", all);
@@ -39,7 +39,7 @@ public sealed class PortChangeTests : IDisposable
     }
 
     [Fact]
-    public void Frontend_has_a_port_on_one_address_and_on_all()
+    public void Frontend_can_bind_the_wildcard_and_a_specific_address_on_the_same_port()
     {
         Open("www", new IPEndPoint(IPAddress.Any, _one.Port), _one);
 
@@ -47,7 +47,7 @@ public sealed class PortChangeTests : IDisposable
     }
 
     [Fact]
-    public void Port_that_changes_its_frontend_serves_only_the_new_one()
+    public void Port_moved_to_another_frontend_serves_only_the_new_frontend()
     {
         Open("a", _one);
         Open("b", _other);

@@ -27,7 +27,7 @@ public sealed class ForwardedTests
     }
 
     [Fact]
-    public void Client_values_come_first_and_its_X_Forwarded_Proto_is_replaced()
+    public void Client_forwarding_headers_are_appended_to_but_X_Forwarded_Proto_is_replaced()
     {
         using var plane = new HttpProxyFixture(Both);
         using var client = plane.Connect();
@@ -40,7 +40,7 @@ public sealed class ForwardedTests
     }
 
     [Fact]
-    public void Upstream_X_Forwarded_Proto_is_kept_when_ours_is_disabled()
+    public void Incoming_X_Forwarded_Proto_is_kept_when_the_proxy_does_not_set_the_header()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { ForwardedFor = true, ForwardedProto = false });
         using var client = plane.Connect();
@@ -51,7 +51,7 @@ public sealed class ForwardedTests
 
     // The outermost proxy should trust no client-supplied value.
     [Fact]
-    public void Rules_that_delete_client_values_keep_the_added_headers()
+    public void Rules_that_delete_forwarding_headers_keep_the_values_added_by_the_proxy()
     {
         using var plane = new HttpProxyFixture(Both with
         {

@@ -31,7 +31,7 @@ public sealed class HttpRelayTests
     [Theory]
     [InlineData(NodeSettings.MinBufferSize, "HTTP/1.1 431 ")]
     [InlineData(40_000, "HTTP/1.1 200 ")]
-    public void Heads_may_be_as_long_as_a_buffer(int size, string response)
+    public void Header_size_is_limited_by_the_configured_buffer_size(int size, string response)
     {
         using var plane = new ProxyFixture(loops: 1, http: new HttpSettings(), bufferSize: size);
         var listener = plane.Listen();

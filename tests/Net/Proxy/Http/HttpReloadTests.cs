@@ -45,7 +45,7 @@ public sealed class HttpReloadTests
 
     // Loops never compile expressions: it would hold up their traffic, and one that failed would end the process.
     [Fact]
-    public void Unusable_expression_leaves_the_frontend_as_it_was()
+    public void Reload_with_an_invalid_regex_leaves_the_frontend_unchanged()
     {
         using var plane = new HttpProxyFixture();
         var condition = new HttpCondition.Text(HttpSubject.Path, "", HttpMatch.Regex, ["("], false);

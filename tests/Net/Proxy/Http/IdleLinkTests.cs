@@ -8,7 +8,7 @@ namespace HaActors.Net.Tests.Proxy.Http;
 public sealed class IdleLinkTests
 {
     [Fact]
-    public void Loop_that_has_enough_idle_connections_keeps_no_more()
+    public void Server_connection_is_closed_when_the_idle_connection_limit_is_reached()
     {
         using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { IdleTimeout = 2 * ProxyFixture.TestTimeout });
         (_, var server) = plane.StartRequest();
@@ -35,7 +35,7 @@ public sealed class IdleLinkTests
 
     // The server closes at the same moment: it has received the request but sent nothing.
     [Fact]
-    public void Request_on_a_connection_that_was_dead_is_sent_again()
+    public void Request_is_retried_when_the_server_closes_a_reused_connection()
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.CompleteRequest();

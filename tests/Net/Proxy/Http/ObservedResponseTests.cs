@@ -26,7 +26,7 @@ public sealed class ObservedResponseTests
     }
 
     [Fact]
-    public void Bad_responses_accumulate_until_a_good_one()
+    public void Consecutive_error_count_grows_with_bad_responses_and_is_reset_by_a_good_response()
     {
         using var plane = new HttpProxyFixture();
         Exchange(plane, "HTTP/1.1 503 X\r\nContent-Length: 0\r\n\r\n");
@@ -43,7 +43,7 @@ public sealed class ObservedResponseTests
     }
 
     [Fact]
-    public void Refused_connection_counts_at_layers_4_and_7()
+    public void Refused_connection_counts_as_both_a_layer_4_and_a_layer_7_error()
     {
         using var plane = new HttpProxyFixture();
         plane.Listeners[0].Dispose();
@@ -54,7 +54,7 @@ public sealed class ObservedResponseTests
     }
 
     [Fact]
-    public void Silent_server_counts_and_slow_client_does_not()
+    public void Server_timeout_counts_as_a_server_error_but_a_client_timeout_does_not()
     {
         var brief = TimeSpan.FromMilliseconds(100);
         using var plane = new HttpProxyFixture(timeouts: new TrafficTimeouts(TestTimeout, TestTimeout, brief));

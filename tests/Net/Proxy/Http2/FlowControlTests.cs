@@ -35,7 +35,7 @@ public sealed class FlowControlTests
     }
 
     [Fact]
-    public void Upload_gets_a_larger_window_and_returns_it_to_the_budget()
+    public void Upload_window_grows_and_its_memory_is_released_when_the_stream_is_reset()
     {
         using var plane = new HttpProxyFixture();
         // It never acknowledges SETTINGS, so it appears to be far away.

@@ -12,7 +12,7 @@ public sealed class HeaderFramingTests
     [InlineData(0u, true)]
     [InlineData(1024u, true)]
     [InlineData(4096u, false)]
-    public void Smaller_header_table_is_confirmed_by_the_next_block_only(uint size, bool isConfirmed)
+    public void Smaller_header_table_size_is_signalled_only_in_the_next_header_block(uint size, bool isConfirmed)
     {
         using var call = new Http2Call();
         foreach (var peer in new[] { call.Client, call.Server })
@@ -63,7 +63,7 @@ public sealed class HeaderFramingTests
     }
 
     [Fact]
-    public void Request_that_was_overtaken_gets_a_higher_stream_id()
+    public void Delayed_request_gets_a_higher_stream_id_than_a_request_sent_before_it()
     {
         using var plane = new HttpProxyFixture(pool: Http2Call.Pool);
         // A WebSocket has to wait for the server's SETTINGS, and an ordinary request does not.

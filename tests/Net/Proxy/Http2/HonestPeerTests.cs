@@ -13,7 +13,7 @@ public sealed class HonestPeerTests
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
 
     [Fact]
-    public void Peers_may_follow_every_message_with_a_ping()
+    public void Ping_after_every_message_is_not_treated_as_a_flood()
     {
         using var call = new Http2Call();
         call.Respond();
@@ -29,7 +29,7 @@ public sealed class HonestPeerTests
     }
 
     [Fact]
-    public void Client_may_cancel_any_number_of_responses_and_half_of_its_requests()
+    public void Cancelling_all_responses_and_half_of_the_requests_is_not_treated_as_a_flood()
     {
         using var call = new Http2Call();
         for (var stream = 3; stream < 4 * Many; stream += 2)
@@ -80,7 +80,7 @@ public sealed class HonestPeerTests
     }
 
     [Fact]
-    public void Client_that_exceeds_the_stream_limit_before_it_knows_it_loses_only_those_streams()
+    public void Streams_over_the_concurrency_limit_are_refused_without_closing_the_connection()
     {
         using var call = new Http2Call();
         for (var stream = 3; stream < 200; stream += 2)
@@ -96,7 +96,7 @@ public sealed class HonestPeerTests
     }
 
     [Fact]
-    public void Request_that_crosses_the_last_goaway_does_not_end_other_calls()
+    public void Request_after_the_final_goaway_is_refused_and_open_streams_continue()
     {
         using var call = new Http2Call();
         call.Plane.Plane.CloseFrontend("www");

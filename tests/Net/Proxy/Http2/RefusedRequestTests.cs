@@ -10,7 +10,7 @@ public sealed class RefusedRequestTests
     [InlineData(2, false)]
     [InlineData(60_000, false)]
     [InlineData(60_000, true)]
-    public void Post_after_the_last_stream_of_goaway_is_sent_again(int length, bool isChunked)
+    public void Post_that_goaway_reports_as_unprocessed_is_retried_on_a_new_connection(int length, bool isChunked)
     {
         var body = string.Concat(Enumerable.Range(0, length).Select(i => (char)('a' + (i % 23))));
         var chunks = string.Concat(body.Chunk(1000).Select(part => $"{part.Length:x}\r\n{new string(part)}\r\n"));
@@ -33,7 +33,7 @@ public sealed class RefusedRequestTests
     }
 
     [Fact]
-    public void Refused_call_is_sent_again_and_continues()
+    public void Streaming_request_is_retried_with_its_body_after_refused_stream()
     {
         using var call = new Http2Call();
         call.Client.SendData(1, "one");
@@ -58,7 +58,7 @@ public sealed class RefusedRequestTests
     }
 
     [Fact]
-    public void Client_gets_refused_stream_if_its_body_is_too_large_to_keep()
+    public void Refused_stream_is_passed_to_the_client_if_the_body_is_too_large_to_retry()
     {
         var frame = new string('x', 16_000);
         using var call = new Http2Call();

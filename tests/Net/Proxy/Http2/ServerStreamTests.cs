@@ -27,7 +27,7 @@ public sealed class ServerStreamTests
         "HEADERS 1 :method=POST :scheme=http :authority=a :path=/ te=trailers",
         "DATA 1 hi",
         "HEADERS 1 end x=1")]
-    public void Request_of_http1_reaches_the_server_in_frames(string request, params string[] frames)
+    public void Http1_request_is_translated_for_an_http2_server(string request, params string[] frames)
     {
         using var plane = new HttpProxyFixture(pool: Http2);
         var client = plane.Connect();
@@ -36,7 +36,7 @@ public sealed class ServerStreamTests
     }
 
     [Fact]
-    public async Task Chunks_that_come_byte_by_byte_reach_the_server_in_frames()
+    public async Task Chunked_body_received_byte_by_byte_reaches_an_http2_server_intact()
     {
         using var plane = new HttpProxyFixture(pool: Http2);
         var client = plane.Connect();
@@ -153,7 +153,7 @@ public sealed class ServerStreamTests
     }
 
     [Fact]
-    public void Silent_server_gets_the_next_request_on_a_new_connection()
+    public void Next_request_after_a_server_timeout_uses_a_new_connection()
     {
         using var plane = new HttpProxyFixture(
             pool: Http2, timeouts: new TrafficTimeouts(ProxyFixture.TestTimeout, ProxyFixture.TestTimeout, TimeSpan.FromMilliseconds(300)));

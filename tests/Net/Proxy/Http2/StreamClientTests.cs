@@ -16,7 +16,7 @@ public sealed class StreamClientTests
     [InlineData(100, 100)]
     [InlineData(100, 50_000)]
     [InlineData(8, 3_000_000)]
-    public async Task Bodies_pass_both_ways_in_many_streams_at_once(int streams, int size)
+    public async Task Concurrent_streams_relay_request_and_response_bodies_intact(int streams, int size)
     {
         using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
         var listener = plane.Listen();

@@ -41,7 +41,7 @@ public sealed class StreamLimitTests
     }
 
     [Fact]
-    public void Connection_over_a_limit_has_its_requests_denied()
+    public void Requests_on_a_connection_over_the_connection_limit_get_429()
     {
         using var plane = new HttpProxyFixture();
         plane.Plane.OpenFrontend(plane.Frontend with

@@ -31,7 +31,7 @@ public sealed class StreamRelayTests
     }
 
     [Fact]
-    public void Log_quotes_the_host_as_a_header()
+    public void Http2_authority_is_logged_as_the_captured_Host_header()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { RequestCaptures = [new("Host", 64), new("X-A", 64)] });
         var client = new Http2TestPeer(plane.Connect());
@@ -75,7 +75,7 @@ public sealed class StreamRelayTests
     [Theory]
     [InlineData("content-length=5", "Content-Length: 5\r\n\r\n", "hello")]
     [InlineData("x=1", "x: 1\r\ntransfer-encoding: chunked\r\n\r\n", "5\r\nhello\r\n0\r\n\r\n")]
-    public void Body_of_a_request_passes_with_or_without_length(string field, string fields, string body)
+    public void Request_body_is_forwarded_with_or_without_content_length(string field, string fields, string body)
     {
         using var plane = new HttpProxyFixture();
         var client = new Http2TestPeer(plane.Connect());
@@ -115,7 +115,7 @@ public sealed class StreamRelayTests
     [InlineData(
         "GET", "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n", "HEADERS 1 :status=200", "DATA 1 end abc")]
     [InlineData("GET", "HTTP/1.1 103 Early\r\nLink: x\r\n\r\n" + HttpProxyFixture.Ok, "HEADERS 1 :status=103 link=x", Ok, "DATA 1 end ok")]
-    public void Response_is_translated_to_frames(string method, string response, params string[] frames)
+    public void Http1_response_is_translated_to_http2_frames(string method, string response, params string[] frames)
     {
         using var plane = new HttpProxyFixture();
         var client = new Http2TestPeer(plane.Connect());
@@ -215,7 +215,7 @@ public sealed class StreamRelayTests
     }
 
     [Fact]
-    public void Backend_without_servers_gives_503_in_frames()
+    public void Backend_without_servers_gives_an_http2_client_503()
     {
         using var plane = new HttpProxyFixture(servers: 0);
         var client = new Http2TestPeer(plane.Connect());

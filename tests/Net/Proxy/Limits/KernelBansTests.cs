@@ -47,7 +47,7 @@ public sealed class KernelBansTests
     }
 
     [Fact]
-    public void Bans_are_listed_as_they_were_set()
+    public void Ban_table_lists_each_network_with_its_expiry_time()
     {
         var bans = new BanTable();
         var end = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds();

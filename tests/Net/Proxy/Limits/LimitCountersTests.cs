@@ -17,7 +17,7 @@ public sealed class LimitCountersTests
     [Theory]
     [InlineData(0)]
     [InlineData(Period - 1)]
-    public void Burst_counts_for_exactly_one_period_wherever_the_window_ends(long offset)
+    public void Burst_is_counted_for_exactly_one_period_regardless_of_its_start_time(long offset)
     {
         var counters = New(Rate);
         counters.Add(Client, Start + offset, 3);
@@ -53,7 +53,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Peer_with_another_clock_expires_a_count_after_the_same_time()
+    public void Replicated_count_expires_on_time_on_a_peer_with_a_different_clock()
     {
         var (here, there) = (New(Rate), New(Rate));
         here.Add(Client, Start + 9000, 3);
@@ -111,7 +111,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Expired_counts_make_room_without_a_report()
+    public void Expired_counts_are_replaced_without_being_reported_as_dropped()
     {
         var (here, there) = (New(Rate with { Size = 64 }), New(Rate with { Size = 64 }));
         for (var client = 0u; client < 1000; client++)
@@ -146,7 +146,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Open_connections_of_a_dead_node_expire_and_are_not_passed_on()
+    public void Connection_counts_of_a_dead_node_expire_and_are_not_replicated_further()
     {
         var (dead, peer) = (New(Open), New(Open));
         Assert.True(dead.TryEnter(Client));

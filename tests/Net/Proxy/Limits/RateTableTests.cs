@@ -8,7 +8,7 @@ public sealed class RateTableTests
     private static readonly byte[] Bob = [10, 0, 0, 2];
 
     [Fact]
-    public void Requests_fade_with_the_period()
+    public void Request_rate_decays_linearly_to_zero_over_the_next_period()
     {
         var rates = new RateTable(TimeSpan.FromSeconds(10));
         for (var i = 0; i < 100; i++)

@@ -41,7 +41,7 @@ public sealed class LogSinkTests
     }
 
     [Fact]
-    public void Syslog_socket_that_is_not_there_loses_lines_until_it_is()
+    public void Syslog_lines_are_dropped_until_the_unix_socket_exists()
     {
         var path = Path.Combine(Path.GetTempPath(), $"hatest-log-{Guid.NewGuid():N}");
         using var sink = new SyslogSink(new UnixDomainSocketEndPoint(path), 16, "h1");
@@ -63,7 +63,7 @@ public sealed class LogSinkTests
     }
 
     [Fact]
-    public void Syslog_without_a_socket_loses_lines_and_nothing_else()
+    public void Syslog_line_is_dropped_without_an_exception_if_no_socket_can_be_created()
     {
         using var sink = new SyslogSink(new Unsupported(), 16, "h1");
         Assert.Equal(1, sink.Write("lost"u8) + sink.Flush());

@@ -80,7 +80,7 @@ public sealed class SessionLogTests
     }
 
     [Fact]
-    public void Full_ring_drops_and_counts()
+    public void Full_ring_buffer_drops_new_records_and_counts_them()
     {
         var ring = new SessionRing(3);
         for (var i = 0; i < 5; i++)
@@ -94,7 +94,7 @@ public sealed class SessionLogTests
     }
 
     [Fact]
-    public void Full_text_ring_drops_the_record_and_mixes_up_nothing()
+    public void Full_text_ring_buffer_drops_new_records_without_corrupting_others()
     {
         var ring = new SessionRing(100, textCapacity: 10);
         var text = new byte[10];

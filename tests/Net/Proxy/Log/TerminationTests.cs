@@ -33,7 +33,7 @@ public sealed class TerminationTests
 
     // The kernel closes the connections of a dead process normally, and mode tcp cannot know that the data is incomplete.
     [Fact]
-    public void Killed_server_that_closes_normally_logs_a_normal_end()
+    public void Server_that_closes_with_FIN_mid_transfer_logs_a_normal_termination()
     {
         using var plane = new ProxyFixture(loops: 1, logSampling: 1);
         using var listener = plane.Listen();
@@ -146,7 +146,7 @@ public sealed class TerminationTests
     }
 
     [Fact]
-    public void Queued_client_without_any_server_left_logs_sQ()
+    public void Queued_client_times_out_with_sQ_after_all_servers_are_removed()
     {
         using var pair = new WaitingPair(logs: 1, queueTimeout: Short);
         WaitUntil(() => pair.Waiting == 1 || pair.Plane.OutcomeCount(SessionOutcome.QueueTimeout) == 1, "the second to wait");

@@ -19,10 +19,10 @@ public sealed class CapturePatternTests
     [InlineData("a{2}(b{0,1})c{1,}", "aabccc")]
     [InlineData("(x)?", "y")]
     [InlineData("b$", "ab/")]
-    public void Groups_are_those_of_dotnet(string pattern, string text) => AssertSame(pattern, text);
+    public void Capture_groups_match_dotnet_Regex(string pattern, string text) => AssertSame(pattern, text);
 
     [Fact]
-    public void Groups_of_random_expressions_are_those_of_dotnet()
+    public void Capture_groups_of_random_patterns_match_dotnet_Regex()
     {
         var random = new Random(20261217);
         for (var i = 0; i < 3000; i++)
@@ -30,7 +30,7 @@ public sealed class CapturePatternTests
     }
 
     [Fact]
-    public void Time_is_linear_where_backtracking_takes_for_ever()
+    public void Matching_takes_linear_time_on_patterns_with_catastrophic_backtracking()
     {
         var text = Encoding.ASCII.GetBytes(new string('a', 5000));
 

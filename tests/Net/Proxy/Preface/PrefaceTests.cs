@@ -38,7 +38,7 @@ public sealed class PrefaceTests
     }
 
     [Fact]
-    public void Client_named_by_a_header_is_passed_on_and_shown()
+    public void Client_address_from_a_PROXY_header_is_forwarded_and_shown_in_the_session_list()
     {
         using var plane = new ProxyFixture(loops: 1);
         plane.Plane.OpenFrontend(plane.Frontend with { AcceptProxy = true });
@@ -72,7 +72,7 @@ public sealed class PrefaceTests
     }
 
     [Fact]
-    public void Client_that_does_not_begin_in_time_is_reset()
+    public void Client_that_sends_no_PROXY_header_within_the_timeout_is_reset()
     {
         using var plane = new ProxyFixture(loops: 1);
         plane.Plane.OpenFrontend(plane.Frontend with { AcceptProxy = true, InspectTimeout = TimeSpan.FromMilliseconds(50) });
@@ -145,7 +145,7 @@ public sealed class PrefaceTests
     [InlineData("h2,acme-tls/1", "shop")]
     [InlineData("h2,acme-tls/10", "app")]
     [InlineData("", "app")]
-    public async Task Rule_compares_each_offered_protocol(string offered, string backend)
+    public async Task ALPN_rule_matches_any_protocol_that_the_client_offers(string offered, string backend)
     {
         using var plane = new ProxyFixture(loops: 1);
         var isAcme = new HttpCondition.Text(HttpSubject.Alpn, "", HttpMatch.Exact, ["acme-tls/1"], false);
@@ -159,7 +159,7 @@ public sealed class PrefaceTests
     }
 
     [Fact]
-    public void Truncated_protocol_ends_the_list()
+    public void Truncated_ALPN_entry_ends_the_protocol_list()
     {
         var protocols = "\u0002h2\u0008http"u8;
 
@@ -181,7 +181,7 @@ public sealed class PrefaceTests
     }
 
     [Fact]
-    public async Task Hello_in_single_bytes_is_waited_for()
+    public async Task ClientHello_received_byte_by_byte_is_still_routed_by_SNI()
     {
         using var plane = new ProxyFixture(loops: 1);
         var listeners = NamedBackends(plane);

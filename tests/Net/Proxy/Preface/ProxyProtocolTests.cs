@@ -17,7 +17,7 @@ public sealed class ProxyProtocolTests
     [InlineData("PROXY TCP6 1:2:3:4:5:6:7:8 :: 1 2\r\n", "[1:2:3:4:5:6:7:8]:1", "[::]:2")]
     [InlineData("PROXY UNKNOWN\r\n", null, null)]
     [InlineData("PROXY UNKNOWN ffff:f...f:ffff 65535 65535\r\n", null, null)]
-    public void Line_names_the_client(string line, string? source, string? destination) =>
+    public void Version_1_header_yields_the_client_address(string line, string? source, string? destination) =>
         AssertReads(Encoding.ASCII.GetBytes(line), source, destination);
 
     [Theory]
@@ -30,7 +30,7 @@ public sealed class ProxyProtocolTests
     [InlineData("20000000", null, null)]                                                                           // LOCAL
     [InlineData("20110000", null, null)]
     [InlineData("21120010" + "00112233445566778899AABBCCDDEEFF", null, null)]                                      // UDP
-    public void Binary_header_names_the_client(string hex, string? source, string? destination) =>
+    public void Version_2_header_yields_the_client_address(string hex, string? source, string? destination) =>
         AssertReads(Convert.FromHexString(Signature + hex.Replace(" ", "")), source, destination);
 
     [Theory]
@@ -75,7 +75,7 @@ public sealed class ProxyProtocolTests
     }
 
     [Fact]
-    public void Line_without_an_end_is_invalid_after_107_bytes() =>
+    public void Version_1_header_without_CRLF_is_invalid_after_107_bytes() =>
         Assert.Equal(
             PrefaceState.Invalid, ProxyProtocol.Read(Encoding.ASCII.GetBytes("PROXY UNKNOWN" + new string('x', 94)), out _, out _, out _));
 

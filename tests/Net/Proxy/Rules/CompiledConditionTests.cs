@@ -39,7 +39,8 @@ public sealed class CompiledConditionTests(RuleDriver rules) : IClassFixture<Rul
     [InlineData(HttpSubject.QueryParameter, Exact, "a b", "/?Q=x&Q=a+b", "/?q=a+b")]
     [InlineData(HttpSubject.QueryParameter, Exact, "%61", "/?Q=%61", "/?Q=a")]
     [InlineData(HttpSubject.QueryParameter, Exact, "\u00e9\n", "/?Q=%C3%A9%0A", "/?Q=%E9%0A")]
-    public void Target_matches_in_every_spelling(HttpSubject subject, HttpMatch match, string value, string matching, string other)
+    public void Request_target_is_normalized_before_matching(
+        HttpSubject subject, HttpMatch match, string value, string matching, string other)
     {
         var condition = new HttpCondition.Text(subject, "Q", match, [value], false);
 
@@ -59,7 +60,7 @@ public sealed class CompiledConditionTests(RuleDriver rules) : IClassFixture<Rul
     [InlineData(Exact, "a.test:81", "A.test:81", "a.test:82")]
     [InlineData(Begin, "www.", "WWW.test", "wwwx.test")]
     [InlineData(Regex, "^A", "A.test", "a.test")]
-    public void Host_matches_in_every_spelling(HttpMatch match, string value, string matching, string other)
+    public void Host_is_normalized_before_matching(HttpMatch match, string value, string matching, string other)
     {
         var condition = new HttpCondition.Text(HttpSubject.Host, "", match, [value], false);
 
@@ -74,7 +75,8 @@ public sealed class CompiledConditionTests(RuleDriver rules) : IClassFixture<Rul
     [InlineData(HttpSubject.FullHeader, "b", "X-T: a, b", false)]
     [InlineData(HttpSubject.Cookie, "b", "Cookie: c=d|Cookie: X-T=a; X-T=b", true)]
     [InlineData(HttpSubject.Cookie, "b", "Cookie: x-t=b; X-T=a", false)]
-    public void Any_header_item_or_cookie_with_the_name_may_match(HttpSubject subject, string value, string headers, bool matches) =>
+    public void Condition_matches_if_any_value_of_the_named_header_or_cookie_matches(
+        HttpSubject subject, string value, string headers, bool matches) =>
         Assert.Equal(matches, rules.Matches(new HttpCondition.Text(subject, "X-T", Exact, [value], false), headers: $"Host: h|{headers}"));
 
     [Theory]
@@ -103,14 +105,14 @@ public sealed class CompiledConditionTests(RuleDriver rules) : IClassFixture<Rul
     [Theory]
     [InlineData("/a")]
     [InlineData("/b")]
-    public void Key_falls_into_exactly_one_percent_range(string target) => Assert.Single(
+    public void Each_key_matches_exactly_one_of_ten_percentage_ranges(string target) => Assert.Single(
         Enumerable.Range(0, 10), tenth => rules.Matches(new HttpCondition.Percent("%[path]", tenth * 10, (tenth + 1) * 10), target));
 
     [Theory]
     [InlineData(80, 80, true, true)]
     [InlineData(80, 81, false, true)]
     [InlineData(81, 81, false, false)]
-    public void All_needs_every_part_and_any_needs_one(int first, int second, bool all, bool any)
+    public void All_condition_requires_every_operand_and_Any_condition_at_least_one(int first, int second, bool all, bool any)
     {
         HttpCondition[] parts = [new HttpCondition.Port(first, first), new HttpCondition.Port(second, second)];
 

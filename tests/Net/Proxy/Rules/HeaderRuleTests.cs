@@ -52,7 +52,7 @@ public sealed class HeaderRuleTests
     [Theory]
     [InlineData("GET / HTTP/1.1\r\nHost: a\r\nX: 1\r\n\r\n")]
     [InlineData("GET http://b/ HTTP/1.1\r\nHost: a\r\nX: 1\r\n\r\n")]
-    public void Host_that_a_rule_sets_is_the_only_one(string request)
+    public void Host_header_set_by_a_rule_replaces_every_earlier_host(string request)
     {
         using var plane = new HttpProxyFixture(With(new HttpAction.SetHeader("Host", "outer"), new HttpAction.SetHeader("Host", "inner")));
         using var client = plane.Connect();

@@ -209,7 +209,7 @@ public sealed class HttpRuleTests
     [InlineData("/b(a|b)?(c)?", @"/\0-\1-\2-\3-\.", "/bac", "//bac-a-c--.")]
     [InlineData("/b(a|b)?(c)?", @"/\0-\1-\2-\3-\.", "/b", "//b----.")]
     [InlineData("^/([^/]*)/(.*)$", @"/%[method]/\2/\1", "/a/b/c", "/GET/b/c/a")]
-    public void Path_that_matches_is_replaced_as_a_whole(string regex, string with, string target, string server)
+    public void Replace_path_replaces_the_whole_path_when_the_regex_matches(string regex, string with, string target, string server)
     {
         using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.ReplacePath(regex, with))));
         using var client = plane.Connect();
@@ -303,7 +303,8 @@ public sealed class HttpRuleTests
     [InlineData(StickKey.Cookie, "SID", "Cookie: a=b; SID=7", "Cookie: SID=7;a=c", true, 1)]
     [InlineData(StickKey.Cookie, "SID", "Cookie: SID=7", "Cookie: SID=8", false, 2)]
     [InlineData(StickKey.Cookie, "SID", "Cookie: SID=7", "Cookie: sid=7", false, 1)]
-    public void Requests_of_one_key_go_to_one_server(StickKey on, string name, string first, string second, bool same, int entries)
+    public void Requests_with_the_same_stick_key_go_to_the_same_server(
+        StickKey on, string name, string first, string second, bool same, int entries)
     {
         using var plane = new HttpProxyFixture(
             pool: new HttpPoolSettings { ServerClose = true }, servers: 2, stick: new StickSettings(on, name, 1000, TimeSpan.FromHours(1)));

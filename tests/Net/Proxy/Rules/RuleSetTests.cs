@@ -31,7 +31,7 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     }
 
     [Fact]
-    public void First_matching_response_ends_the_rules()
+    public void First_matching_deny_rule_skips_the_remaining_rules()
     {
         var result = rules.Apply(
             "/", "Host: h", [new(new HttpCondition.Tls(), new Deny(400)), .. Always(new Deny(403), new AddHeader("A", "1"))]);
@@ -59,7 +59,7 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
         Assert.Equal(fails, rules.Apply("/", $"Host: h|A: {value}", Always(new SetPath("%[fhdr(A)]"))).Changes.Failed);
 
     [Fact]
-    public void Failure_is_not_cleared_by_later_rules()
+    public void Failed_rewrite_is_not_cleared_by_later_rules()
     {
         var actions = Always(
             new AddHeader("B", "%[fhdr(A)]"),
@@ -85,7 +85,7 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [InlineData("A.test:80/%61?%62", true)]
     [InlineData("a.test/a?b", true)]
     [InlineData("a.test/a", false)]
-    public void Variable_matches_as_received_and_normalized(string value, bool matches)
+    public void Variable_condition_matches_both_the_raw_and_the_normalized_value(string value, bool matches)
     {
         var deny = new HttpRule(new HttpCondition.Text(HttpSubject.Variable, "v", HttpMatch.Exact, [value], false), new Deny(403));
 
@@ -97,7 +97,7 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [Theory]
     [InlineData("^(a)$", "Host: a.test\r\n")]
     [InlineData("^(h)$", "")]
-    public void Replacing_the_host_reads_an_absolute_target(string regex, string added)
+    public void Replace_header_on_Host_uses_the_host_of_an_absolute_URL(string regex, string added)
     {
         var changes = rules.Apply("http://a/", "Host: h", Always(new ReplaceHeader("Host", regex, @"\1.test"))).Changes;
 
@@ -108,7 +108,8 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [InlineData("Host", true, false, false)]
     [InlineData("X-Forwarded-Proto", false, true, false)]
     [InlineData("Date", false, false, true)]
-    public void Header_that_the_proxy_would_add_is_noted_until_it_is_deleted(string name, bool host, bool protocol, bool date)
+    public void Setting_Host_Date_or_X_Forwarded_Proto_is_flagged_until_the_header_is_deleted(
+        string name, bool host, bool protocol, bool date)
     {
         var set = rules.Apply("/", "Host: h", Always(new SetHeader(name, "a"))).Changes;
         var deleted = rules.Apply("/", "Host: h", Always(new SetHeader(name, "a"), new DeleteHeader(name))).Changes;

@@ -24,7 +24,7 @@ public sealed class UriMatchingTests : IDisposable
     [InlineData(HttpMatch.Regex, "^/admin$", "/./admin")]
     [InlineData(HttpMatch.Exact, "/caf%c3%a9", "/caf%C3%A9")]
     [InlineData(HttpMatch.Begin, "/%7euser", "/~user")]
-    public void Path_rule_matches_another_spelling_unless_matching_is_raw(HttpMatch match, string value, string target)
+    public void Path_rule_matches_an_equivalent_encoding_unless_matching_is_raw(HttpMatch match, string value, string target)
     {
         Assert.True(IsDenied(Deny(Path(match, value)) with { NormalizesHost = false }, target));
         Assert.False(IsDenied(Deny(Path(match, value)) with { NormalizesPath = false }, target));
@@ -39,11 +39,12 @@ public sealed class UriMatchingTests : IDisposable
     [InlineData(HttpMatch.Begin, "//", "/a", false)]
     [InlineData(HttpMatch.Begin, "/admin", "/%2561dmin", false)]
     [InlineData(HttpMatch.Begin, "/admin", "/a?/../admin", false)]
-    public void Rule_about_a_spelling_matches_only_that_spelling(HttpMatch match, string value, string target, bool isDenied) =>
+    public void Rule_for_dot_segments_double_slashes_or_escapes_matches_the_raw_path(
+        HttpMatch match, string value, string target, bool isDenied) =>
         Assert.Equal(isDenied, IsDenied(Deny(Path(match, value)), target));
 
     [Fact]
-    public void Allowed_prefix_cannot_be_left_with_dot_segments() =>
+    public void Dot_segments_cannot_bypass_a_path_prefix_rule() =>
         Assert.True(IsDenied(Deny(new HttpCondition.Not(Path(HttpMatch.Begin, "/public/"))), "/public/../admin"));
 
     [Fact]
@@ -92,7 +93,7 @@ public sealed class UriMatchingTests : IDisposable
     [InlineData("/api/group%2Fproject", "/v2/group%2Fproject")]
     [InlineData("//%61pi/users", "/v2/users")]
     [InlineData("/api/../secret", "/secret")]
-    public void Replace_path_matches_every_spelling_and_keeps_escapes(string target, string received) =>
+    public void Replace_path_matches_equivalent_encodings_and_keeps_escapes(string target, string received) =>
         AssertForwards(new HttpSettings { Rules = [new(null, new HttpAction.ReplacePath("^/api/(.*)", @"/v2/\1"))] }, target, received);
 
     [Fact]
@@ -114,7 +115,8 @@ public sealed class UriMatchingTests : IDisposable
     [InlineData("%[host,map(MAP,none)]", "/", "c.example", "none")]
     [InlineData("%[var(base)]", "//a%2Fb", "B.example:81", "B.example:81//a%2Fb")]
     [InlineData("%[host]%[uri]", "//a%2Fb?%61", "B.example:81", "B.example:81//a%2Fb?%61")]
-    public void Map_reads_the_normalized_form_and_other_texts_the_original(string text, string target, string host, string expected)
+    public void Map_lookup_uses_the_normalized_value_and_other_placeholders_use_the_raw_value(
+        string text, string target, string host, string expected)
     {
         using var plane = new HttpProxyFixture(WithMap(new HttpAction.Redirect(302, text.Replace("MAP", _map))));
         var client = plane.Connect();
@@ -130,7 +132,7 @@ public sealed class UriMatchingTests : IDisposable
     }
 
     [Fact]
-    public void Limit_counts_all_spellings_together()
+    public void Rate_limit_counts_equivalent_encodings_together()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(null, new HttpAction.Return(204, "", ""))] });
         var limit = new LimitSettings(

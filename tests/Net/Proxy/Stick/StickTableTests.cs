@@ -60,7 +60,7 @@ public sealed class StickTableTests
     }
 
     [Fact]
-    public void Server_change_supersedes_an_entry_from_a_fast_clock()
+    public void Local_update_supersedes_an_entry_from_a_peer_whose_clock_is_ahead()
     {
         var table = Table();
         table.Merge(new StickEntry("app", "192.0.2.1", "s1", Now + 60_000), Now);
@@ -222,7 +222,7 @@ public sealed class StickTableTests
     }
 
     [Fact]
-    public void Sessions_cost_no_allocation()
+    public void Lookups_and_updates_do_not_allocate()
     {
         var table = Table(size: 10_000);
         var s1 = table.GetOrAddServerId("s1");

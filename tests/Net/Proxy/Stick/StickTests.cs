@@ -48,7 +48,7 @@ public sealed class StickTests
     }
 
     [Fact]
-    public void Client_whose_server_refuses_moves_and_stays_with_the_other()
+    public void Sticky_client_is_reassigned_when_its_server_refuses_the_connection()
     {
         using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen()];
@@ -65,7 +65,7 @@ public sealed class StickTests
     }
 
     [Fact]
-    public void Remote_entry_is_used_and_one_for_an_unknown_table_is_returned()
+    public void Entry_from_a_peer_is_merged_and_used_only_once_its_stick_table_exists()
     {
         using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen()];
@@ -86,7 +86,7 @@ public sealed class StickTests
     }
 
     [Fact]
-    public void Table_of_another_size_keeps_its_entries_and_one_of_another_key_starts_empty()
+    public void Resizing_a_stick_table_keeps_its_entries_but_changing_its_key_clears_them()
     {
         using var plane = new ProxyFixture(loops: 1);
         var pool = Pool(0, plane.Listen()) with { Balancing = new() { Stick = Hour } };

@@ -52,14 +52,14 @@ public sealed class ClientAuthTests : IDisposable
     [InlineData("-servername www.test", "www.test,admin.test", "/")]
     [InlineData("-servername www.test", "www.test", "https://admin.test/")]
     [InlineData("-noservername", "x.admin.test", "/")]
-    public void Host_of_a_protected_name_is_refused_on_another_connection(string name, string host, string target)
+    public void Host_that_requires_a_client_certificate_gets_421_under_another_SNI_name(string name, string host, string target)
     {
         using var site = new TlsTestSite(_settings);
         Assert.Contains(Misdirected, site.Get(name, host, target));
     }
 
     [Fact]
-    public async Task Http2_authority_of_a_protected_name_is_refused_on_another_connection()
+    public async Task Http2_authority_that_requires_a_client_certificate_is_refused_under_another_SNI_name()
     {
         using var site = new TlsTestSite(_settings);
         using var certificate = _authority.ForClient();
@@ -88,7 +88,7 @@ public sealed class ClientAuthTests : IDisposable
     }
 
     [Fact]
-    public void Certificate_for_one_ca_does_not_open_the_names_of_another()
+    public void Client_certificate_from_one_CA_gives_no_access_to_hosts_that_require_another_CA()
     {
         using var otherCa = new TestCa();
         using var site = new TlsTestSite(_settings with { ClientCaFile = otherCa.CaFile, RequiresClientCertificate = true });
@@ -101,7 +101,7 @@ public sealed class ClientAuthTests : IDisposable
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
-    public void Session_of_an_open_name_cannot_be_resumed_for_a_protected_one(string version)
+    public void Session_of_a_public_host_cannot_be_resumed_for_a_host_that_requires_a_client_certificate(string version)
     {
         using var site = new TlsTestSite(_settings);
         Assert.Contains(Ok, site.Get($"{version} -servername www.test -sess_out {Session}", "www.test"));
@@ -146,7 +146,7 @@ public sealed class ClientAuthTests : IDisposable
     }
 
     [Fact]
-    public void Open_connection_loses_a_name_that_a_reload_protects()
+    public void Open_connection_gets_421_after_a_reload_requires_a_client_certificate_for_its_host()
     {
         using var site = new TlsTestSite(_settings with { ClientAuthByName = [] });
         using var client = site.Plane.ConnectTls(_authority, "admin.test");
@@ -157,7 +157,7 @@ public sealed class ClientAuthTests : IDisposable
 
     /// <summary>A ClientHello that arrives after inspect-timeout leads to the default backend, whatever name it has.</summary>
     [Fact]
-    public void Late_client_hello_for_an_open_name_does_not_reach_the_protected_default_backend()
+    public void Late_ClientHello_for_a_public_host_does_not_reach_the_protected_default_backend()
     {
         var tls = _settings with
         {

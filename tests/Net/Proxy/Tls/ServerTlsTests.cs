@@ -58,7 +58,7 @@ public sealed class ServerTlsTests : IDisposable
     }
 
     [SkippableFact]
-    public void Megabytes_and_both_ends_pass_in_mode_tcp()
+    public void Large_response_and_connection_close_are_relayed_in_mode_tcp()
     {
         StartNginx();
         using var plane = new ProxyFixture(loops: 1);

@@ -54,7 +54,7 @@ public sealed class TlsOptionTests : IDisposable
     }
 
     [Fact]
-    public void Wildcard_supplies_a_missing_key_type_and_a_shadowed_certificate_is_unused()
+    public void Wildcard_certificate_supplies_a_missing_key_type_and_a_duplicate_certificate_is_unused()
     {
         TlsCertificate Of(string file, string name, string algorithm) => new(file, file, [name], file) { KeyAlgorithm = algorithm };
         var selection = new CertificateSelection(
@@ -76,7 +76,7 @@ public sealed class TlsOptionTests : IDisposable
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
-    public void Ticket_is_accepted_only_where_its_key_is_known(string version)
+    public void Session_ticket_is_accepted_only_by_nodes_that_have_its_key(string version)
     {
         var settings = Settings(_authority.ForBind("a.test"), _authority.ForBind("b.test"));
         using var one = new TlsTestSite(settings);

@@ -144,7 +144,7 @@ public sealed class TlsTerminationTests : IDisposable
     }
 
     [Fact]
-    public void Client_without_the_wanted_certificate_is_refused_and_one_with_it_is_served()
+    public void Only_a_client_with_a_certificate_from_the_configured_CA_is_served()
     {
         using var otherCa = new TestCa();
         using var plane = Plane(settings => settings with { ClientCaFile = _authority.CaFile, RequiresClientCertificate = true });
@@ -192,7 +192,7 @@ public sealed class TlsTerminationTests : IDisposable
     }
 
     [Fact]
-    public void Client_can_tell_a_broken_server_from_one_that_has_finished()
+    public void Server_reset_reaches_the_TLS_client_as_an_error_instead_of_a_clean_close()
     {
         using var plane = Plane();
         var listener = plane.Listen();

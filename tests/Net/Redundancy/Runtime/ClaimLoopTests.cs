@@ -42,7 +42,7 @@ public sealed class ClaimLoopTests : IDisposable
     }
 
     [Fact]
-    public void Claim_followed_by_a_higher_priority_advert_is_a_takeover_without_a_warning()
+    public void Gratuitous_ARP_followed_by_a_higher_priority_advert_raises_no_conflict_warning()
     {
         BecomeMaster();
         Wait(150);

@@ -32,7 +32,7 @@ public sealed class Ipv6LoopTests : IDisposable
     }
 
     [Fact]
-    public void Same_id_is_another_virtual_router_in_each_family()
+    public void Same_vrid_forms_separate_virtual_routers_for_IPv4_and_IPv6()
     {
         _test.SetLinkLocal(Own);
         _test.Vips.Open(Vip("four"), 100, _test.Link);
@@ -58,7 +58,7 @@ public sealed class Ipv6LoopTests : IDisposable
     }
 
     [Fact]
-    public void Addresses_of_the_other_family_move_along_without_being_advertised()
+    public void IPv6_address_of_an_IPv4_vip_fails_over_with_it_but_is_not_listed_in_adverts()
     {
         _test.Vips.Open(Vip(addresses: ["10.77.0.101", "2001:db8:77::101"]), 100, _test.Link);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
@@ -72,7 +72,7 @@ public sealed class Ipv6LoopTests : IDisposable
     }
 
     [Fact]
-    public void Carp_bows_out_over_ipv6()
+    public void Carp_master_sends_adverts_and_a_bow_out_over_ipv6()
     {
         _test.SetLinkLocal(Own);
         var vip = CarpVip() with { Addresses = Vip(addresses: "2001:db8:77::101").Addresses };

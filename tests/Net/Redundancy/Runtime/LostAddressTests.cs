@@ -15,7 +15,7 @@ public sealed class LostAddressTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Interface_without_the_nodes_own_address_is_released_until_it_has_one()
+    public void Vip_is_released_while_its_interface_has_no_IPv4_address_of_its_own()
     {
         BecomeMaster();
         _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false) { Removed = _test.Link.SourceOf(v6: false) });

@@ -61,7 +61,7 @@ public sealed class NeighbourLoopTests : IDisposable
     }
 
     [Fact]
-    public void Unrelated_replies_do_not_count()
+    public void Unrelated_replies_do_not_satisfy_a_neighbour_probe()
     {
         StartProbing(2, Gateway);
         ReceiveReply(Gateway, 0x0a4d0066);
@@ -70,7 +70,7 @@ public sealed class NeighbourLoopTests : IDisposable
     }
 
     [Fact]
-    public void Probes_are_limited_start_with_gateways_and_match_the_address_family()
+    public void Probe_list_is_capped_puts_gateways_first_and_matches_the_address_family()
     {
         NeighbourEntry[] many = [Gateway, GatewayV6, .. Enumerable.Range(2, 99).Select(i => Client with { Address = (uint)i })];
         var probes = NeighbourProbe.Create([Held, V6], many, vipCount: 1);

@@ -6,7 +6,7 @@ namespace HaActors.Net.Tests.Redundancy.Runtime;
 public sealed class PrivilegesTests
 {
     [Fact]
-    public void Both_capabilities_are_enough() => Privileges.Demand(["Name:\tx", "CapEff:\t0000000000003000"]);
+    public void Check_passes_with_CAP_NET_ADMIN_and_CAP_NET_RAW() => Privileges.Demand(["Name:\tx", "CapEff:\t0000000000003000"]);
 
     [Theory]
     [InlineData("0000000000000000", "CAP_NET_ADMIN")]

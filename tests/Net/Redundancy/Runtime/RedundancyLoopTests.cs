@@ -43,7 +43,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Held_addresses_are_renewed_and_only_while_held()
+    public void Address_lifetimes_are_renewed_only_while_the_vip_is_held()
     {
         BecomeMaster();
         _test.RunUntil(() => _test.Renewals == 2);
@@ -55,7 +55,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Refused_address_ends_mastership()
+    public void Master_steps_down_when_the_kernel_rejects_the_address()
     {
         _test.AddressErrno = 22;
         _test.Vips.Open(Vip(), 100, _test.Link);
@@ -67,7 +67,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Owners_addresses_are_made_usable_and_neither_added_nor_removed()
+    public void Address_owner_makes_its_addresses_usable_without_adding_them()
     {
         _test.Vips.Open(Vip() with { AddressOwner = true, IsAddressOwner = true }, 100, _test.Link);
         Assert.Equal(VipState.Master, _test.StateOf(51));
@@ -76,7 +76,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Refused_renewal_ends_mastership_too()
+    public void Master_steps_down_when_the_kernel_rejects_an_address_renewal()
     {
         BecomeMaster();
         _test.AddressErrno = 19;
@@ -103,7 +103,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Other_vrid_makes_a_new_machine()
+    public void Changing_the_vrid_restarts_the_state_machine()
     {
         BecomeMaster();
         _test.Vips.Open(Vip(id: 52), 100, _test.Link);
@@ -123,7 +123,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Vip_opened_again_while_it_is_handed_over_stays()
+    public void Vip_reopened_during_its_handover_stays_master()
     {
         BecomeMaster();
         _test.Vips.Close("web", "reload");
@@ -136,7 +136,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Successor_ends_the_handover()
+    public void Handover_completes_when_the_new_master_advertises()
     {
         BecomeMaster();
         _test.Vips.Close("web", "stop");
@@ -159,7 +159,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Release_advert_is_sent_on_capture_loss_but_not_on_carrier_loss()
+    public void Priority_0_advert_is_sent_when_packet_capture_fails_but_not_on_carrier_loss()
     {
         BecomeMaster();
         _test.Loop.Links.OnCaptureStopped(_test.Link);
@@ -201,7 +201,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Refused_renewal_of_a_closing_vip_ends_it_and_no_other()
+    public void Failed_address_renewal_of_a_closing_vip_does_not_affect_other_vips()
     {
         var slow = TimeSpan.FromSeconds(1);
         _test.Vips.Open(Vip() with { AdvertInterval = slow }, 100, _test.Link);
@@ -214,7 +214,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Changed_hardware_address_is_announced_from_a_new_port()
+    public void Mac_address_change_reopens_the_capture_and_announces_the_new_mac()
     {
         BecomeMaster();
         _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false) { Mac = _test.Link.Mac });
@@ -249,7 +249,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Frames_of_others_are_counted_and_change_nothing()
+    public void Adverts_with_an_unknown_vrid_or_own_source_address_are_ignored()
     {
         BecomeMaster();
         _test.ReceiveAdvert(200, id: 52);

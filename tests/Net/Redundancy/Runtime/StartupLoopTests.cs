@@ -39,7 +39,7 @@ public sealed class StartupLoopTests : IDisposable
     }
 
     [Fact]
-    public void Owner_is_master_at_once_at_255_and_never_touches_its_own_addresses()
+    public void Address_owner_starts_as_master_with_priority_255_and_leaves_its_addresses_unchanged()
     {
         _test.Vips.Open(Vip() with { AddressOwner = true, IsAddressOwner = true, Track = ["uplink"] }, 100, _test.Link);
         _test.Vips.SetTrack("uplink", new TrackEffect(false, -50), "lost");

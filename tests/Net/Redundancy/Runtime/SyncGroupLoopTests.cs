@@ -43,7 +43,7 @@ public sealed class SyncGroupLoopTests : IDisposable
     }
 
     [Fact]
-    public void Silence_on_one_network_alone_moves_nothing()
+    public void Group_does_not_fail_over_while_one_of_its_vips_still_receives_adverts()
     {
         Open();
         _test.ReceiveAdvert(200, id: 51, interval: 2);
@@ -57,7 +57,7 @@ public sealed class SyncGroupLoopTests : IDisposable
 
     /// <summary>The owner's adverts had announced the slow interval.</summary>
     [Fact]
-    public void Vips_of_a_stalled_owner_do_not_wait_for_each_other()
+    public void Grouped_vips_fail_over_from_a_stalled_master_without_waiting_for_each_other()
     {
         _test.RepliesToProbe = _ => true;
         foreach (var (name, id) in new[] { ("inside", (byte)51), ("outside", (byte)52) })

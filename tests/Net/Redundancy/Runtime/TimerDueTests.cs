@@ -9,7 +9,7 @@ public sealed class TimerDueTests
     private const long Second = 1_000_000;
 
     [Fact]
-    public void Adverts_of_many_vips_go_out_together_and_never_late()
+    public void Advert_timers_of_many_vips_are_batched_and_never_late()
     {
         long[] started = [.. Enumerable.Range(0, 250).Select(i => (40 * Ticks.PerSecond) + (i * Ticks.PerSecond / 250))];
 
@@ -22,7 +22,7 @@ public sealed class TimerDueTests
     }
 
     [Fact]
-    public void Other_timers_keep_their_time() =>
+    public void Master_down_timer_is_not_rounded_for_batching() =>
         Assert.Equal(12_345 + Ticks.PerSecond, DueOf(RedundancyTimer.MasterDown, Second, 12_345));
 
     private static long DueOf(RedundancyTimer timer, long delay, long now) =>

@@ -14,7 +14,7 @@ public sealed class TrackLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Fault_releases_at_once_and_its_end_lets_the_machine_listen_again()
+    public void Track_failure_releases_the_vip_immediately_and_recovery_restarts_it_as_backup()
     {
         BecomeMaster("uplink");
         _test.Vips.SetTrack("uplink", Fault, "no carrier");
@@ -35,7 +35,7 @@ public sealed class TrackLoopTests : IDisposable
     }
 
     [Fact]
-    public void Vip_that_does_not_name_the_track_stays()
+    public void Track_failure_does_not_affect_a_vip_that_does_not_use_the_track()
     {
         BecomeMaster("other");
         _test.Vips.SetTrack("uplink", Fault, "");
@@ -53,7 +53,7 @@ public sealed class TrackLoopTests : IDisposable
     }
 
     [Fact]
-    public void Vip_stays_out_until_both_link_and_track_have_recovered()
+    public void Vip_stays_in_Initialize_until_both_link_and_track_have_recovered()
     {
         BecomeMaster("uplink");
         _test.Vips.SetTrack("uplink", Fault, "");
@@ -68,7 +68,7 @@ public sealed class TrackLoopTests : IDisposable
     }
 
     [Fact]
-    public void Vip_stays_out_until_both_faults_have_cleared()
+    public void Vip_stays_in_Initialize_until_both_failed_tracks_recover()
     {
         BecomeMaster("a", "b");
         _test.Vips.SetTrack("a", Fault, "");
@@ -83,7 +83,7 @@ public sealed class TrackLoopTests : IDisposable
     [InlineData(-30, -20, 50)]
     [InlineData(-99, -20, 2)]
     [InlineData(100, 100, OwnerPriority.MaxBackup)]
-    public void Weights_add_up_within_the_range_and_follow_the_plan(int first, int second, byte effective)
+    public void Track_weights_are_added_to_the_planned_priority_and_the_sum_is_clamped(int first, int second, byte effective)
     {
         BecomeMaster("a", "b");
         _test.Vips.SetTrack("a", new(false, first), "");
@@ -98,7 +98,7 @@ public sealed class TrackLoopTests : IDisposable
     }
 
     [Fact]
-    public void Dropped_track_is_forgotten_by_the_vip()
+    public void Vip_recovers_when_a_failed_track_is_removed_from_its_settings()
     {
         BecomeMaster("uplink");
         _test.Vips.SetTrack("uplink", Fault, "");

@@ -13,7 +13,7 @@ public sealed class TransitionReportTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Vip_that_is_opened_without_a_link_is_reported_as_such()
+    public void Vip_opened_while_its_link_is_down_reports_link_down()
     {
         _test.Loop.Links.OnCaptureStopped(_test.Link);
         _test.Vips.Open(Vip(), 100, _test.Link);
@@ -21,7 +21,7 @@ public sealed class TransitionReportTests : IDisposable
     }
 
     [Fact]
-    public void Report_distinguishes_a_returning_backup_from_a_former_master()
+    public void Transition_to_backup_reports_whether_the_vip_just_started_or_was_master()
     {
         var received = new List<(VipState, bool)>();
         _test.Vips.Open(Vip(), 100, _test.Link);
@@ -71,7 +71,7 @@ public sealed class TransitionReportTests : IDisposable
     }
 
     [Fact]
-    public void Cause_given_after_reopening_is_reported()
+    public void Reason_for_a_priority_set_after_reopening_appears_in_the_transition_report()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         _test.ReceiveAdvert(150);
@@ -106,7 +106,7 @@ public sealed class TransitionReportTests : IDisposable
     }
 
     [Fact]
-    public void Trace_follows_a_vip_through_every_decision_and_repeats_none()
+    public void Trace_logs_each_decision_for_a_vip_once()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         for (var i = 0; i < 3; i++)

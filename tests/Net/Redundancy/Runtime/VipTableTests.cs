@@ -18,7 +18,7 @@ public sealed class VipTableTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void One_more_vip_takes_memory_for_itself_and_for_the_list_of_addresses_only()
+    public void Adding_a_vip_allocates_only_for_that_vip_and_the_address_list()
     {
         var costs = Enumerable.Range(1, Many).Select(CostOfAdding).ToList();
 
@@ -27,7 +27,7 @@ public sealed class VipTableTests : IDisposable
     }
 
     [Fact]
-    public void Addresses_and_the_shortest_interval_follow_vips_that_come_and_go()
+    public void Address_list_and_minimum_interval_are_updated_when_vips_are_added_or_removed()
     {
         var slow = _table.Add(Vip("slow", 1, "10.77.1.1") with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
         var fast = _table.Add(Vip("fast", 2, "10.77.1.2", "10.77.1.3"), 100, _test.Link);

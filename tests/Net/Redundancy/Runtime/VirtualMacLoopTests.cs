@@ -22,7 +22,7 @@ public sealed class VirtualMacLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Vip_waits_for_its_link_and_puts_addresses_on_it_when_it_is_up()
+    public void Vip_waits_for_its_macvlan_interface_and_brings_it_up_as_master()
     {
         _test.Vips.Open(VirtualVip(), 100, _test.Link);
         Assert.Equal(VipState.Initialize, _test.StateOf(51));
@@ -87,7 +87,7 @@ public sealed class VirtualMacLoopTests : IDisposable
     }
 
     [Fact]
-    public void Only_a_reply_to_the_virtual_mac_proves_that_it_was_learned()
+    public void Only_an_ARP_reply_to_the_virtual_mac_satisfies_a_neighbour_probe()
     {
         var machine = BecomeMaster(VirtualVip() with { Garp = VirtualVip().Garp with { Verify = 3 } });
         var neighbour = new MacAddress(0x0200_0000_0050);
@@ -129,7 +129,7 @@ public sealed class VirtualMacLoopTests : IDisposable
     }
 
     [Fact]
-    public void Changing_the_setting_or_adding_a_family_restarts_the_vip_and_drops_the_link()
+    public void Disabling_the_virtual_mac_or_adding_an_address_family_restarts_the_vip_and_deletes_its_macvlan()
     {
         var machine = BecomeMaster();
         _test.Vips.Open(

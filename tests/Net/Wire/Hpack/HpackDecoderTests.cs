@@ -52,7 +52,7 @@ public sealed class HpackDecoderTests
     }
 
     [Fact]
-    public void Fields_after_the_sink_stops_are_still_added_to_the_table()
+    public void Fields_beyond_the_field_limit_are_still_added_to_the_dynamic_table()
     {
         var few = new FieldList(maxFields: 1);
         Assert.Equal(HpackResult.Stopped, _decoder.Decode([0x40, 1, (byte)'a', 1, (byte)'1', 0x40, 1, (byte)'b', 1, (byte)'2'], few));
@@ -79,7 +79,7 @@ public sealed class HpackDecoderTests
     }
 
     [Fact]
-    public void Reset_forgets_what_was_added()
+    public void Reset_clears_the_dynamic_table()
     {
         Assert.Single(Of(_decoder, [0x20, 0x3f, 0xe1, 0x1f, 0x40, 1, (byte)'a', 1, (byte)'1']));
         _decoder.Reset();

@@ -69,7 +69,7 @@ public sealed class ChunkFilterTests
 
     [Theory]
     [InlineData("5;a\r\nhello\r\n1\r\n!\r\n0\r\nX: 1\r\n\r\n")]
-    public void Decoding_passes_the_content_only(string body)
+    public void Decoding_strips_chunk_framing_extensions_and_trailers(string body)
     {
         for (var readSize = 1; readSize <= body.Length; readSize++)
             Assert.Equal(new Filtered("hello!", true, false, 0), Run(body, readSize, decodes: true));

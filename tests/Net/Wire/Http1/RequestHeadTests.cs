@@ -125,7 +125,7 @@ public sealed class RequestHeadTests
     }
 
     [Fact]
-    public void Absolute_target_names_host_and_path()
+    public void Absolute_URL_target_supplies_the_host_path_and_query()
     {
         var head = new RequestHead();
         var bytes = Latin1("GET HTTP://b.example:81?q HTTP/1.1\r\nHost: a.example\r\n\r\n");
@@ -147,7 +147,7 @@ public sealed class RequestHeadTests
     [InlineData("HTTP/1.1", "Connection: keep-alive, close\r\n", false)]
     [InlineData("HTTP/1.1", "Connection: close, keep-alive\r\n", false)]
     [InlineData("HTTP/1.0", "Connection: close, keep-alive\r\n", false)]
-    public void Connection_decides_about_keep_alive(string version, string field, bool keepsAlive)
+    public void Http_version_and_Connection_header_determine_keep_alive(string version, string field, bool keepsAlive)
     {
         var head = new RequestHead();
         Assert.Equal(HeadError.None, head.Parse(Latin1($"GET / {version}\r\nHost: a\r\n{field}\r\n")));
@@ -155,7 +155,7 @@ public sealed class RequestHeadTests
     }
 
     [Fact]
-    public void Connection_drops_the_fields_that_it_names_but_none_that_the_message_needs()
+    public void Headers_listed_in_Connection_are_dropped_except_essential_headers()
     {
         var head = new RequestHead();
         var bytes = Latin1(

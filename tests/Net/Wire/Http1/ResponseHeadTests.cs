@@ -18,7 +18,7 @@ public sealed class ResponseHeadTests
     [InlineData("HTTP/1.1 304 No\r\nContent-Length: 5\r\n\r\n", false, "None")]
     [InlineData("HTTP/1.1 304 No\r\nTransfer-Encoding: chunked\r\n\r\n", false, "None")]
     [InlineData("HTTP/1.1 100 Continue\r\n\r\n", false, "None")]
-    public void Body_follows_from_status_method_and_fields(string response, bool answersHead, string body)
+    public void Body_framing_is_determined_by_status_method_and_headers(string response, bool answersHead, string body)
     {
         var head = new ResponseHead();
         Assert.Equal(HeadError.None, head.Parse(Encoding.Latin1.GetBytes(response), answersHead));

@@ -22,7 +22,7 @@ public sealed class UriNormalizerTests
     [InlineData("/a//../b", "/b", true)]
     [InlineData("/a/%2e%2E%2fb", "/b", true)]
     [InlineData("/a/..;x=1/b;y", "/b;y", true)]
-    public void Path_is_decoded_merged_and_resolved(string path, string expected, bool hasDotSegments) =>
+    public void Path_is_percent_decoded_with_slashes_merged_and_dot_segments_resolved(string path, string expected, bool hasDotSegments) =>
         Assert.Equal((expected, hasDotSegments), Normalize(path));
 
     [Theory]

@@ -63,7 +63,7 @@ public sealed class BalancerTests
     }
 
     [Fact]
-    public void First_fills_one_server_before_it_uses_the_next()
+    public void Balance_first_fills_one_server_before_using_the_next()
     {
         var set = new Servers(BalanceAlgorithm.First, [1, 1, 1], maxConnections: 2);
 
@@ -88,7 +88,7 @@ public sealed class BalancerTests
     }
 
     [Fact]
-    public void Hash_picks_its_server_even_when_full()
+    public void Source_hash_picks_the_same_server_even_when_that_server_is_full()
     {
         var set = new Servers(BalanceAlgorithm.Source, [1, 1], maxConnections: 1);
         var first = set.Open(set.Pick(hash: 7));
@@ -129,7 +129,7 @@ public sealed class BalancerTests
     [InlineData(BalanceAlgorithm.RoundRobin, "21")]
     [InlineData(BalanceAlgorithm.StaticRoundRobin, "21")]
     [InlineData(BalanceAlgorithm.LeastConnections, "20")]
-    public void Change_of_a_weight_does_not_begin_a_new_round(BalanceAlgorithm algorithm, string picks)
+    public void Weight_change_does_not_restart_the_server_rotation(BalanceAlgorithm algorithm, string picks)
     {
         var set = new Servers(algorithm, [100, 100, 100]);
         Assert.Equal(0, set.Pick());

@@ -10,7 +10,7 @@ public sealed class EncodedFieldCacheTests
     private readonly EncodedFieldCache _memo = new();
 
     [Fact]
-    public void Cached_lines_encode_to_the_same_fields()
+    public void Cached_and_uncached_header_lines_encode_to_the_same_fields()
     {
         // More lines than the cache has slots, with lengths on both sides of its maximum.
         string[] heads =
@@ -29,7 +29,7 @@ public sealed class EncodedFieldCacheTests
     }
 
     [Fact]
-    public void Cached_line_that_does_not_fit_overflows_the_block()
+    public void Cached_header_line_that_does_not_fit_the_buffer_reports_an_overflow()
     {
         const string Head = "HTTP/1.1 200 OK\r\nX-Known: value\r\n\r\n";
         var whole = Write(Head, _memo, out _);
@@ -41,7 +41,7 @@ public sealed class EncodedFieldCacheTests
     }
 
     [Fact]
-    public void Field_that_frames_the_body_is_read_each_time()
+    public void Content_length_is_parsed_each_time_despite_the_cache()
     {
         for (var i = 0; i < 2; i++)
         {

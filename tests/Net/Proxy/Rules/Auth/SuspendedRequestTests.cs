@@ -25,7 +25,7 @@ public sealed class SuspendedRequestTests : IDisposable
     public void Dispose() => _proxy.Dispose();
 
     [Fact]
-    public void Request_survives_a_reload_and_a_drain()
+    public void Suspended_request_completes_after_a_reload_and_a_drain()
     {
         _proxy.Plane.OpenFrontend(_proxy.Frontend with { Http = new HttpSettings { Rules = [new(null, new HttpAction.Deny(403))] } });
         _proxy.SetStopping(true);
@@ -38,7 +38,7 @@ public sealed class SuspendedRequestTests : IDisposable
     }
 
     [Fact]
-    public void Invalid_response_of_the_service_is_a_502()
+    public void Invalid_response_from_the_external_service_gives_502()
     {
         _service.SendText("200 OK\r\n\r\n");
         AssertEnded(" 502 ");

@@ -62,7 +62,7 @@ public sealed class CarpLoopTests : IDisposable
     }
 
     [Fact]
-    public void Vrrp_of_the_same_id_is_counted_and_ignored_and_so_is_carp_by_vrrp()
+    public void Vrrp_and_carp_ignore_and_count_each_others_adverts_with_the_same_id()
     {
         BecomeMaster();
         _test.ReceiveAdvert(255);
@@ -85,7 +85,7 @@ public sealed class CarpLoopTests : IDisposable
     }
 
     [Fact]
-    public void Adverts_in_and_out_allocate_nothing()
+    public void Sending_and_receiving_adverts_does_not_allocate()
     {
         BecomeMaster();
         Allocations.AssertNone(() => ReceiveSlowerAdverts(30));

@@ -48,7 +48,7 @@ public sealed class DropTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Reasons))]
-    public void Receiver_drops_with_the_reason(DropReason reason)
+    public void Dropped_frame_is_counted_under_its_drop_reason(DropReason reason)
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         Triggers[reason](_test);
@@ -68,7 +68,7 @@ public sealed class DropTests : IDisposable
     }
 
     [Fact]
-    public void Every_reason_is_reached_here_or_in_a_codecs_table() => Assert.Empty(
+    public void Every_drop_reason_has_a_test_case() => Assert.Empty(
         Enum.GetValues<DropReason>()
             .Except(Triggers.Keys)
             .Except([DropReason.None])

@@ -46,7 +46,7 @@ public sealed class ProtocolMismatchTests : IDisposable
     }
 
     [Fact]
-    public void Owner_with_vrrp3_yields_to_a_node_that_still_speaks_carp()
+    public void Vrrp3_master_yields_to_a_cluster_node_that_still_uses_carp()
     {
         _test.Vips.Open(Vip(), 254, _test.Link);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
@@ -68,7 +68,7 @@ public sealed class ProtocolMismatchTests : IDisposable
     }
 
     [Fact]
-    public void ARP_reply_for_the_address_delays_takeover_for_a_slow_owner()
+    public void ARP_reply_for_the_vip_delays_the_takeover_at_startup()
     {
         _test.Vips.Open(Vip() with { AdvertInterval = TimeSpan.FromMilliseconds(10) }, 254, _test.Link);
         var reply = new byte[ArpFrame.FrameSize];

@@ -19,7 +19,7 @@ public sealed class UnicastLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Each_other_peer_gets_an_advert_of_its_own_and_the_group_none()
+    public void Advert_is_unicast_to_each_peer_and_not_multicast()
     {
         BecomeMaster(Peers());
         Assert.Equal([First, Second], _test.Packets.Take(2).Select(packet => packet.To.V4));
@@ -53,7 +53,8 @@ public sealed class UnicastLoopTests : IDisposable
     [InlineData(First, Second, 255, DropReason.WrongDestination)]
     [InlineData(First, 0xe0000012u, 255, DropReason.WrongDestination)]
     [InlineData(Own, Own, 255, DropReason.OwnFrame)]
-    public void Only_adverts_from_a_peer_to_this_node_count(uint source, uint destination, byte timeToLive, DropReason? reason)
+    public void Advert_is_accepted_only_with_a_peer_source_own_destination_and_valid_TTL(
+        uint source, uint destination, byte timeToLive, DropReason? reason)
     {
         BecomeMaster(Peers() with { UnicastMinTtl = 255 });
         ReceiveAdvert(source, destination, timeToLive);
@@ -62,7 +63,7 @@ public sealed class UnicastLoopTests : IDisposable
     }
 
     [Fact]
-    public void Routed_peers_are_accepted_by_default()
+    public void Advert_with_a_TTL_below_255_is_accepted_by_default()
     {
         BecomeMaster(Peers());
         ReceiveAdvert(First, Own, 64);

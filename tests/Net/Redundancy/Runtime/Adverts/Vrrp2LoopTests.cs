@@ -36,7 +36,7 @@ public sealed class Vrrp2LoopTests : IDisposable
     }
 
     [Fact]
-    public void Higher_master_is_accepted_only_with_matching_password_address_and_interval()
+    public void Higher_priority_advert_is_accepted_only_with_matching_password_address_and_interval()
     {
         ReceiveAdvert(255, password: "live");
         ReceiveAdvert(255, seconds: 1);
@@ -50,7 +50,7 @@ public sealed class Vrrp2LoopTests : IDisposable
     }
 
     [Fact]
-    public void Version_3_of_the_same_id_is_counted_and_ignored()
+    public void Vrrp3_advert_with_the_same_vrid_is_counted_and_ignored()
     {
         _test.ReceiveAdvert(255);
         Assert.Equal(VipState.Master, _test.StateOf(51));

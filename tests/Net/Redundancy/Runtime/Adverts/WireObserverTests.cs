@@ -17,7 +17,7 @@ public sealed class WireObserverTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Backup_observes_the_owner_until_its_last_VIP_is_closed()
+    public void Backup_reports_the_current_master_until_its_last_vip_is_closed()
     {
         _test.Vips.Open(Vip() with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
         _test.ReceiveAdvert(200, interval: 4000);
@@ -73,7 +73,7 @@ public sealed class WireObserverTests : IDisposable
     }
 
     [Fact]
-    public void Heartbeats_are_good_then_lossy_then_silent()
+    public void Reception_status_changes_from_good_to_lossy_to_silent_as_heartbeats_are_lost()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
         RunUntil(() => View.Peers is [{ Reception: HeartbeatReception.Good }], () => SendHeartbeat(1));
@@ -82,7 +82,7 @@ public sealed class WireObserverTests : IDisposable
     }
 
     [Fact]
-    public void Heartbeats_list_a_peer_while_it_is_silent()
+    public void Outgoing_heartbeats_list_a_peer_as_silent_until_its_heartbeats_resume()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
         SendHeartbeat(1);

@@ -18,7 +18,7 @@ public sealed class AdvertThrottleTests
     }
 
     [Fact]
-    public void Master_replies_once_to_simultaneous_roll_calls()
+    public void Master_that_already_advertises_fast_sends_no_extra_advert_on_request()
     {
         var master = MachineDriver.In(VipState.Master, Throttled);
         Assert.Equal("", master.Apply(RedundancyEventKind.AdvertRequested));

@@ -25,7 +25,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     [InlineData(RedundancyProtocol.Vrrp2)]
     [InlineData(RedundancyProtocol.Vrrp3)]
     [InlineData(RedundancyProtocol.Carp)]
-    public void Successor_of_a_dead_machine_does_not_wait_for_its_adverts(RedundancyProtocol protocol)
+    public void Backup_takes_over_from_a_dead_host_before_the_master_down_interval(RedundancyProtocol protocol)
     {
         BecomeBackup(protocol);
         _test.RepliesToProbe = _ => false;
@@ -38,7 +38,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Liveness_advert_is_sent_only_to_the_owners_mac()
+    public void Advert_that_probes_a_suspected_master_is_sent_only_to_its_mac()
     {
         BecomeBackup(RedundancyProtocol.Carp);
         _test.Vips.Suspect("web");
@@ -75,7 +75,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Ended_process_is_replaced_without_waiting_for_adverts(bool isClosedFirst)
+    public void Backup_takes_over_from_an_exited_process_without_waiting_for_missed_adverts(bool isClosedFirst)
     {
         BecomeBackup(RedundancyProtocol.Vrrp3);
         _test.Loop.Add(new PeerEvents.Observer(_ => { }));
@@ -140,7 +140,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Dead_nodes_make_room_for_new_ones()
+    public void Dead_peers_are_evicted_when_the_peer_table_is_full()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         for (uint i = 0; i < 130; i++)

@@ -14,7 +14,7 @@ public sealed class TimerTableTests
     }
 
     [Fact]
-    public void Timers_fire_in_the_order_of_their_times_over_all_machines()
+    public void Timers_of_all_state_machines_fire_in_deadline_order()
     {
         _timers.Start(2, RedundancyTimer.Advert, 30);
         _timers.Start(0, RedundancyTimer.GarpBurst, 20);
