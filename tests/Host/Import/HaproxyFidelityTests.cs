@@ -33,6 +33,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "option httpchk\nhttp-check expect rstring [^[:upper:]]", "expect-regex = \"[^A-Z]\"")]
     [InlineData("", "defaults\nmode http\ntimeout client 5s\nlisten stats\nbind *:81\nstats enable", "{ bind = \"*:81\" }")]
     [InlineData("mode tcp", "option forwardfor", "mode = http")]
+    [InlineData("mode tcp\nmonitor-uri /alive", "", "monitor-uri = \"/alive\"")]
     [InlineData("mode tcp\ntimeout http-request 3s", "", "timeout-http-request = 3s")]
     [InlineData("reqadd X-A:\\ 1\nreqidel ^X-A:.*", "", "[\"del-header X-A\", \"add-header X-A 1\"]")]
     [InlineData(@"reqirep ^Host:\ www\.(.*) Host:\ \1", "", "replace-header Host ^www")]
@@ -51,6 +52,8 @@ public sealed class HaproxyFidelityTests
     [Theory]
     [InlineData("unique-id-format %ci\nunique-id-header X-Id", "", "request-id-header = \"X-Id\"")]
     [InlineData("", "retry-on conn-failure 503", "retry-on = [\"503\"]")]
+    [InlineData("mode tcp\nhttp-request deny if { path /a }", "", "deny if path-a")]
+    [InlineData("", "server b 10.0.10.5:80/", "b { address = \"10.0.10.5:80\" }")]
     [InlineData("", "stick on dst", "balance = first")]
     [InlineData("", "resolvers r\nnameserver a 10.0.0.2:8600\nbackend b\nserver-template s 5 _a._tcp.test resolvers r check maxconn 9",
         "{ srv = \"_a._tcp.test\", name-servers = [\"10.0.0.2:8600\"] }")]
@@ -99,6 +102,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("http-request deny if { hdr(x-a) café }")]
     [InlineData("mode tcp\ndefault_backend none\ntcp-request content reject if { ssl_fc_alpn h2 }")]
     [InlineData("http-response deny if { status 500 }")]
+    [InlineData("tcp-response content lua.inspect")]
     [InlineData("tcp-request connection reject if { path /invalid-here }")]
     public void Frontend_with_an_untranslatable_access_rule_binds_to_loopback_and_rejects_connections(string rules)
     {
@@ -118,6 +122,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("stats uri /lb", "", "/lb;csv", "stats-in: GET /;csv")]
     [InlineData("stats uri /lb", "", "/", "web: GET /")]
     [InlineData("stats uri /lb\nstats scope .", "", "/lb", "HTTP/1.1 403")]
+    [InlineData("stats uri /lb\nstats scope .\nstats scope web", "", "/lb", "stats-in: GET /tables")]
     [InlineData("stats uri /\nstats auth a:b\nmonitor-uri /health", "", "/health", "HTTP/1.1 200")]
     [InlineData("", "stats uri /lb", "/lb", "stats-backend-web: GET /tables")]
     [InlineData("http-request use-service prometheus-exporter if { path /m }\nhttp-request deny", "", "/m", "status-metrics: GET /metrics")]
@@ -137,6 +142,57 @@ public sealed class HaproxyFidelityTests
 
         Assert.Equal((isInherited, isInherited), (import.Text.Contains("\"204\"", StringComparison.Ordinal), import.Warnings.IsEmpty));
     }
+
+    [Theory]
+    [InlineData("http-request deny if { path /a }", true)]
+    [InlineData("http-response deny if { status 500 }", true)]
+    [InlineData("redirect location /login unless { cook(id) -m found }", true)]
+    [InlineData("http-request set-header X-A 1", false)]
+    public void Http_rule_of_a_tcp_frontend_with_mixed_backends_is_reported_and_closes_it_if_it_is_a_guard(string rule, bool isClosed)
+    {
+        var import = Import($"mode tcp\nuse_backend raw if {{ src 10.0.0.1 }}\n{rule}", "backend raw\nmode tcp\nserver b 10.0.10.5:22");
+
+        Assert.Equal(isClosed, import.AssertValid().Frontends.Single().ConnectionRules is [{ When: null, Action: HttpAction.Reject }, ..]);
+        Assert.Contains($"[changes behaviour] {rule}: not imported", string.Join('\n', import.Warnings));
+    }
+
+    [Theory]
+    [InlineData("use_backend other if { path_beg /a }", "use-backend nobody if not ssl-hello")]
+    [InlineData("use_backend other if { hdr_cnt(x-a) eq 0 }", "use-backend nobody if not ssl-hello")]
+    [InlineData("use_backend other unless { hdr(host) a }", "\"use-backend other if ssl-hello\"")]
+    [InlineData("tcp-request content reject if { method POST }", "reject if not ssl-hello")]
+    public void Http_condition_in_mode_tcp_fails_closed_for_plain_text_clients(string rule, string output)
+    {
+        var import = Import($"mode tcp\n{rule}", "mode tcp\nbackend other\nmode tcp\nserver b 10.0.10.5:80");
+
+        import.AssertValid();
+        Assert.Contains(output, import.Text);
+        Assert.Contains("needs mode http. The route is closed", Assert.Single(import.Warnings));
+    }
+
+    [Fact]
+    public void Guard_of_a_tcp_backend_that_shares_its_name_with_the_frontend_is_imported()
+    {
+        var import = ImportRun.Of(haproxy: """
+            frontend db
+                bind *:5432
+                default_backend db
+            backend db
+                tcp-request content reject unless { src 10.0.0.1 }
+                server a 10.0.10.4:5432
+            """);
+
+        Assert.True(import.AssertValid().Frontends.Single().ConnectionRules is [{ When: not null, Action: HttpAction.Reject }]);
+        Assert.Empty(import.Warnings);
+    }
+
+    [Fact]
+    public void Server_without_a_port_ignores_the_port_of_an_unrelated_frontend_with_the_name_of_its_backend() =>
+        Assert.Contains("\"10.0.10.5:80\"", Import("", "server b 10.0.10.5\nfrontend web\nbind *:81").Text);
+
+    [Fact]
+    public void Silent_drop_of_a_connection_is_reported_as_a_reset() =>
+        Assert.Contains("is reset", Assert.Single(Import("tcp-request connection silent-drop if { src 10.0.0.1 }", "").Warnings));
 
     [Fact]
     public void Compression_offload_in_defaults_is_ignored() =>

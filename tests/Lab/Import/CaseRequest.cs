@@ -61,6 +61,10 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
         {
             ReceiveTimeout = (int)ReceiveTimeout.TotalMilliseconds,
         };
+
+        // After silent-drop, the client learns that the connection is gone only when the kernel resets a keepalive probe.
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 1);
         socket.Bind(new IPEndPoint(From, 0));
         socket.Connect(new IPEndPoint(IPAddress.Loopback, port.Value));
         using Stream stream = Url.Scheme == "https"

@@ -6,7 +6,9 @@ using System.Text;
 
 namespace HaActors.Lab.Tests.Import;
 
-/// <summary>A web server that responds with its name and the request that it received. The status of /missing is 404.</summary>
+/// <summary>
+/// A web server that responds with its name and the request that it received. The status of /missing is 404, and /session sets a cookie.
+/// </summary>
 internal sealed class EchoServer : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -54,9 +56,10 @@ internal sealed class EchoServer : IDisposable
                     fields.Add(field);
                 var body = $"{_name}\n{line}\n{CaseRequest.NormalizeHeaders(fields)}\n";
                 var status = line.Contains(" /missing ", StringComparison.Ordinal) ? "404 Not Found" : "200 OK";
+                var cookie = line.Contains(" /session ", StringComparison.Ordinal) ? "Set-Cookie: id=1\r\n" : "";
                 await stream.WriteAsync(Encoding.ASCII.GetBytes(
                     $"HTTP/1.1 {status}\r\nX-Server: {_name}\r\nServer: echo\r\nContent-Type: text/plain\r\nX-Powered-By: echo\r\n"
-                    + $"Content-Length: {body.Length}\r\n\r\n{(line.StartsWith("HEAD", StringComparison.Ordinal) ? "" : body)}"));
+                    + $"{cookie}Content-Length: {body.Length}\r\n\r\n{(line.StartsWith("HEAD", StringComparison.Ordinal) ? "" : body)}"));
                 if (fields.Contains("Connection: close", StringComparer.OrdinalIgnoreCase))
                     return;
             }

@@ -4,7 +4,7 @@ using HaActors.Host.Import.Haproxy.Syntax;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>Reports what no translation has consumed, except for the lines that HAProxy itself ignores where they are.</summary>
+/// <summary>Reports the words that were not translated. Skips lines that HAProxy also ignores in their section.</summary>
 internal static class HaproxyAudit
 {
     private static readonly (KeywordNote Lines, Func<HaproxySection, bool> ApplyTo)[] Requirements =
@@ -35,7 +35,7 @@ internal static class HaproxyAudit
             var lines = served.Any(other => other.Head == section.Head) ? section.Lines : section.OwnLines;
             foreach (var line in section.Head.IsConsumed(0) ? lines : [])
             {
-                // The condition is imported as true, which it is once the delay has passed.
+                // WAIT_END is imported as always true. In HAProxy it becomes true only after inspect-delay.
                 if (line.Keyword is "acl" or "tcp-request" && line.Words.Any(word => word.TrimStart('!') is "WAIT_END" or "wait_end"))
                     warnings.Changed(line, "WAIT_END", "clients are not held until inspect-delay ends. For SMTP, set greeting-delay.");
                 if (line.IsConsumed(0) || !IsIgnored(line, section))
@@ -46,7 +46,7 @@ internal static class HaproxyAudit
         }
     }
 
-    public static bool IsIgnored(Statement line, HaproxySection section) => (section.IsFrontend || section.IsBackend)
+    private static bool IsIgnored(Statement line, HaproxySection section) => (section.IsFrontend || section.IsBackend)
         && Requirements.Any(each => each.Lines.Match("proxy", line.Words.AsSpan()) > 0 && !each.ApplyTo(section));
 
     private static string? CheckOptionOf(HaproxySection section) =>

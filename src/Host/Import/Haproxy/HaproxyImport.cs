@@ -57,14 +57,20 @@ internal static class HaproxyImport
         var backends = all.Where(other => other.IsBackend && section.MayUse(other.Name)).ToLookup(backend => backend.IsHttp);
         if (backends[true].Any() && !backends[false].Any())
         {
-            var mode = section.Head.Rewrite("mode", "http").Consume();
+            if (section.Lines.FirstOrDefault(IsHttpRule) is { } rule)
+            {
+                warnings.NeedsAction(rule, section.Title, "its HTTP rules are imported. HAProxy reports them as ignored in mode tcp, "
+                    + "but applies them because the backends are in mode http. Remove the rules if they are not intended.");
+            }
 
-            // HAProxy applies the frontend's HTTP timeouts once the backend has made the connection an HTTP one.
-            var lines = section.Lines.Where(line => line.Words is ["timeout", "http-request" or "http-keep-alive", ..]
-                || !HaproxyAudit.IsIgnored(line, section));
-            return section with { Lines = [.. lines, mode] };
+            // After a backend upgrades the connection to HTTP, HAProxy applies all HTTP settings of the frontend except these.
+            var lines = section.Lines.Where(line =>
+                line.Words is not (["stats", ..] or ["option", "forwardfor" or "forwarded" or "originalto", ..]));
+            return section with { Lines = [.. lines, section.Head.Rewrite("mode", "http").Consume()] };
         }
 
+        foreach (var rule in section.Lines.Where(line => backends[true].Any() && (IsHttpRule(line) || line.Keyword == "monitor-uri")))
+            warnings.Changed(rule, "not imported: HAProxy applies this line to connections that reach a backend in mode http.");
         foreach (var backend in backends[true])
         {
             warnings.Changed(backend.Head, backend.Title,
@@ -73,6 +79,9 @@ internal static class HaproxyImport
 
         return section;
     }
+
+    private static bool IsHttpRule(Statement line) =>
+        line.Keyword is "http-request" or "http-response" or "http-after-response" or "redirect";
 }
 
 /// <summary>Finds the port that the clients of a backend connect to, which is the default for servers without a port.</summary>
@@ -91,7 +100,7 @@ internal static class ClientPorts
                 .Select(text => text[(text.LastIndexOf(':') + 1)..]).Where(port => ushort.TryParse(port, out _)).ToArray();
             foreach (var backend in section.Lines.Where(line => line.Keyword is "default_backend" or "use_backend")
                 .Select(line => line[1])
-                .Append(section.Name))
+                .Concat(section.IsBackend ? [section.Name] : []))
             {
                 if (!ports.TryGetValue(backend, out var known))
                     ports[backend] = known = [];

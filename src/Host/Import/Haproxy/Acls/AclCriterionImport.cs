@@ -19,6 +19,9 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         "req.ver", "req.proto_http", "req.payload", "payload", "ssl_fc_sni", "ssl_fc_alpn", "ssl_fc_npn", "so_",
     ];
 
+    // Fetches that read an HTTP request, by the part of their name before the first underscore.
+    private static readonly string[] HttpFetches =
+        ["path", "pathq", "url", "urlp", "query", "method", "base", "hdr", "fhdr", "cook", "http", "req.ver", "req.body"];
 
     private static readonly string[] IntegerFetches =
     [
@@ -26,7 +29,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         "fhdr_cnt", "req.len", "req.ssl_hello_type",
     ];
 
-    /// <summary>True if the conditions decide about access, and so must not test anything that a dropped rule would have changed.</summary>
+    /// <summary>True for access-control conditions. They become unknown if they test a value that a dropped rule modifies.</summary>
     public bool IsGuard { get; init; }
 
     /// <summary>Supplies the result of <c>http_auth</c> for a named set of users with hashed passwords; null if it is unknown.</summary>
@@ -50,6 +53,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
         var (fetch, kind) = SplitMatchSuffix(sample.Fetch);
         sample = sample with { Fetch = fetch };
+        if (!facts.IsHttp && HttpFetches.Contains(fetch.Name.Split('_')[0]))
+            return ApproximateHttpTest(sourceText, at);
         var match = patterns.Match
             ?? kind
                 ?? (fetch.Name is "src" or "dst" or "hdr_ip"
@@ -81,6 +86,18 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             lines is [var line] && patterns.File is { } file && line.Values.SequenceEqual(patterns.Values)
                 ? [line with { Values = ["-f", file] }]
                 : lines;
+    }
+
+    /// <summary>
+    /// In mode tcp, HAProxy can test the first HTTP request of a connection, but connection rules cannot. The test therefore fails closed,
+    /// except for TLS that is passed through, where it never matches in HAProxy.
+    /// </summary>
+    private Formula ApproximateHttpTest(string sourceText, Statement at)
+    {
+        var unknown = new Formula.Unknown(sourceText, IdentifiesClient: true) { Reason = "this condition needs mode http" };
+        return facts.IsTls == false
+            ? Formula.And(Formula.Not(Formula.Test.Of("", [new AclLine("ssl-hello", false, [])], at)), unknown)
+            : unknown;
     }
 
     /// <summary>Splits a name such as <c>hdr_beg</c> into the fetch and the match method.</summary>
@@ -148,7 +165,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             case "hdr_cnt" or "fhdr_cnt" when isNumber && fetch.Arguments.Length == 1:
                 return TranslateNumber($"{fetch.Name.Replace('_', '-')}({fetch[0]})", 0, ushort.MaxValue, values, test);
 
-            // Without HTTP, the name is read from the ClientHello, which may be too large to inspect. That is not enough for a guard.
+            // In mode tcp, SNI and ALPN come from the ClientHello. A large ClientHello cannot be inspected, so guards cannot use them.
             case "ssl_fc_sni" when facts is { IsHttp: false, IsTls: true } && !IsGuard && converters.IsEmpty:
                 return TranslateText(new SampleLocation("sni"), match, patterns, test);
             case "ssl_fc_alpn" when facts is { IsHttp: false, IsTls: true } && !IsGuard && converters.IsEmpty && match != "bool":
@@ -242,7 +259,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
     private static string MapMatch(string map) => map.Split('_') is [_, var kind, ..] ? kind : "str";
 
-    /// <summary>ACLs can only test whether fewer than N servers are usable. </summary>
+    /// <summary>ACLs can only test whether fewer than N servers are usable.</summary>
     private Formula? TranslateServerCount(SampleCall fetch, ImmutableArray<string> values, Func<ImmutableArray<AclLine>, Formula> test)
     {
         var name = !fetch.Arguments.IsEmpty ? fetch[0] : backend.Length > 0 ? backend : facts.Name;

@@ -114,7 +114,7 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         }
     }
 
-    /// <summary>Here <c>regsub</c> has no escapes. Returns null if the replacement would need one.</summary>
+    /// <summary>The <c>regsub</c> of HaActors has no escape sequences. Returns null if the replacement needs one.</summary>
     private static string? TranslateSubstitution(SampleCall call)
     {
         if (call.Arguments is not [var regex, var with, .. var flags]

@@ -37,6 +37,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     /// <summary>True if the caller appends rules that an <c>allow</c> must not skip.</summary>
     public bool HasLaterRules { get; init; }
 
+    /// <summary>True for a TCP frontend with a backend in mode http. HAProxy applies the frontend's HTTP rules on that route.</summary>
+    public bool HasHttpBackend { get; init; }
+
     public void Read()
     {
         _isConnectionStage = backend.Length == 0;
@@ -54,7 +57,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
                 ImportRule(line, NormalizeConnectionAction(line.From(2)));
         }
 
-        // In mode tcp, HAProxy ignores the remaining rule types.
+        // The remaining rule types need mode http.
         if (!section.IsHttp)
             return;
         (_allowed, _isConnectionStage) = (Formula.False, false);
@@ -86,14 +89,23 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     /// <summary>True if the line may deny access in a way that no request rule can express.</summary>
     private bool IsUnsupportedGuard(Statement line) => line.Words switch
     {
-        ["mode", not ("http" or "tcp"), ..] or ["tcp-response", "content", "reject" or "close" or "silent-drop", ..] => true,
+        ["mode", not ("http" or "tcp"), ..] => true,
+        ["tcp-response", "content", ..] => ClassifyAction(NormalizeConnectionAction(line.From(2)), isResponse: true) == ActionKind.Guard,
         ["tcp-request", not ("connection" or "session" or "content" or "inspect-delay"), ..] => true,
         ["filter", var name, ..] => name.StartsWith("lua.", StringComparison.Ordinal),
-        ["option", "checkcache"] or ["option", "http-restrict-req-hdr-names", not "preserve"] => section.IsHttp,
+        ["option", "checkcache"] => section.IsHttp,
+        ["option", "http-restrict-req-hdr-names", not "preserve"] => section.IsHttp || HasHttpBackend,
         ["http-response" or "http-after-response", ..] =>
-            section.IsHttp && ActionImport.Read(SplitCondition(line.From(1)).Action, _format, isResponse: true).Kind == ActionKind.Guard,
+            (section.IsHttp || HasHttpBackend) && ClassifyAction(line.From(1), isResponse: true) == ActionKind.Guard,
+        ["http-request", ..] =>
+            HasHttpBackend && ClassifyAction(line.From(1), isResponse: false) is ActionKind.Guard or ActionKind.Answer or ActionKind.Serve,
+        ["redirect", ..] => HasHttpBackend,
         _ => false,
     };
+
+    /// <param name="rule">An action and its optional condition.</param>
+    private ActionKind ClassifyAction(ImmutableArray<string> rule, bool isResponse) =>
+        ActionImport.Read(SplitCondition(rule).Action, _format, isResponse).Kind;
 
     /// <summary>Splits a rule into its action and its <c>if</c> or <c>unless</c> condition.</summary>
     public static (ImmutableArray<string> Action, ImmutableArray<string> When) SplitCondition(ImmutableArray<string> words)
@@ -118,7 +130,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var when = (imported.Kind is ActionKind.Guard or ActionKind.Allow ? _guardAcls : _acls).ParseIfOrUnless(condition, line);
         (imported, when) = BasicAuthImport.TryRead(line, section, facts, backend) ?? (imported, when);
         var full = Formula.And(Formula.Not(_allowed), when);
-        // If requests are tracked, their connection is tracked first.
+        // A track action may also count connections, which needs a connection rule.
         if (facts.Rates.ConnectionRule(action, section.Name) is { } connections)
         {
             if (backend.Length == 0 && full.IsExact && (_isConnectionStage || full == Formula.True))
@@ -168,7 +180,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
 
         if (imported.LossWarning is null || (_isConnectionStage && action is ["reject"]))
             return;
-        warnings.Changed(line, imported.LossWarning);
+        var isReset = _isConnectionStage && action is ["silent-drop", ..];
+        warnings.Changed(line, isReset ? "the connection is reset instead of being dropped silently." : imported.LossWarning);
         MarkDropped(action);
     }
 
@@ -234,7 +247,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         MarkDropped(action);
     }
 
-    /// <summary>If a rule is dropped, tests of what it would have written become unknown.</summary>
+    /// <summary>Records the samples and variables that a dropped rule sets, so that conditions on them become unknown.</summary>
     private void MarkDropped(ImmutableArray<string> action)
     {
         facts.StaleSamples.UnionWith(StaleSample.WrittenBy(action));

@@ -38,10 +38,15 @@ internal sealed class TcpFrontendRuleImport(
                 break;
             }
 
-            if (IsSupported(choice.When))
-                chosen.Add(choice);
-            else
-                warnings.Changed(choice.Line, "not imported: this condition is not supported in mode tcp.");
+            if (!IsSupported(choice.When))
+            {
+                warnings.Changed(
+                    choice.Line, "this condition is not supported in mode tcp. Connections that match no earlier rule reach no server.");
+                defaultBackend = "";
+                break;
+            }
+
+            chosen.Add(choice);
         }
 
         var byName = chosen.TrueForAll(choice => HostsOf(choice.When) is not null);
@@ -63,10 +68,9 @@ internal sealed class TcpFrontendRuleImport(
         ];
         foreach (var backend in reached)
         {
-            ReadUseServer(
-                backends[backend],
-                backend == section.Name ? own : ReadAccessRules(backends[backend], reached.Length == 1 ? "" : backend),
-                byName);
+            // A frontend and a backend may share a name. Only a listen section is its own backend.
+            var isOwn = section.IsBackend && backend == section.Name;
+            ReadUseServer(backends[backend], isOwn ? own : ReadAccessRules(backends[backend], reached.Length == 1 ? "" : backend), byName);
         }
     }
 
@@ -74,7 +78,10 @@ internal sealed class TcpFrontendRuleImport(
     /// <param name="backend">Empty if all connections reach this section.</param>
     private SectionAcls ReadAccessRules(HaproxySection from, string backend)
     {
-        var rules = new SectionRuleImport(from, facts, backend, warnings);
+        var rules = new SectionRuleImport(from, facts, backend, warnings)
+        {
+            HasHttpBackend = from == section && backends.Values.Any(each => each.IsHttp && section.MayUse(each.Name)),
+        };
         rules.Read();
         ClosedBy ??= rules.ClosedBy;
         foreach (var rule in rules.ConnectionRules.Where(rule => IsSupported(rule.When)))

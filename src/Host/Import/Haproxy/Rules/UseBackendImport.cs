@@ -19,7 +19,7 @@ internal sealed partial class UseBackendImport(
     string? defaultBackend,
     ImportWarnings warnings)
 {
-    /// <summary>Returns choices whose conditions are exact.</summary>
+    /// <summary>Returns the backend choices of a line. Their conditions have no unknown parts.</summary>
     public IEnumerable<BackendChoice> Read(Statement line)
     {
         foreach (var choice in Expand(line.Consume()))

@@ -42,7 +42,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         var written = new List<HoconBlock>();
         foreach (var server in servers)
         {
-            // The settings of discovered servers would also apply to the others.
+            // Check settings of discovered servers are set on the backend, where they would also affect its static servers.
             if (server.SrvName is not null && servers.Length > 1)
             {
                 _warnings.Changed(server.Line, "not imported: SRV records beside other servers. Add a discovery block to the backend.");

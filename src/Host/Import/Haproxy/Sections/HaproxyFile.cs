@@ -81,11 +81,11 @@ internal sealed class HaproxyFile
         return Names.For(name);
     }
 
-    /// <summary>True if the backend has servers, or a frontend sends it requests that it responds to itself.</summary>
+    /// <summary>True if the backend must be written: an imported frontend refers to it, or the file defines it with servers.</summary>
     public bool IsNeeded(HaproxySection backend) =>
         _referencedBackends.Contains(backend.Name) || (backend.GeneratedFrom is null && Servers(backend).Count > 0);
 
-    /// <summary>True if the section receives requests as a backend, and not only from its own frontend part.</summary>
+    /// <summary>True for a <c>backend</c> section, and for a <c>listen</c> section that another frontend uses as its backend.</summary>
     public bool HasOwnRules(HaproxySection section) => !section.IsFrontend || _sharedBackends.Contains(section.Name);
 
     /// <summary>Returns the HTTP frontends that may use a backend.</summary>

@@ -24,8 +24,8 @@ internal static partial class HttpFrontendImport
         new LimitImport(section, facts.Rates).Write(block, file.Warnings);
         if (block.Has("rules") || block.Has("response-rules"))
             block.Set("rules-see-changes", "true");
-        // In HAProxy a host with a port is another host, so normalizing it could send ordinary requests to another backend. Paths stay
-        // normalized: that only closes bypasses, and it replaces normalize-uri.
+        // HAProxy compares the Host header including its port, so normalizing the host could change the selected backend. Paths stay
+        // normalized, because that only prevents ACL bypasses and replaces normalize-uri.
         if (file.Backends.Values.Prepend(section).Any(ReadsHost))
             block.Set("host-matching", "raw");
         if (section.Take("monitor-uri") is { } monitor)

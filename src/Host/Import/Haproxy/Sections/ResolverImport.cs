@@ -22,7 +22,7 @@ internal static class ResolverImport
         return backend.Block("server-defaults", template.Line);
     }
 
-    /// <summary>Host names are resolved by the system, which is exact only if the section names no servers of its own.</summary>
+    /// <summary>HaActors uses the system's resolver. That is equivalent only if the section lists no name servers.</summary>
     public static void ReadHostResolvers(ServerImport server, HaproxyFile file)
     {
         if (SectionOf(server, file) is { } section && section.Last("nameserver") is null)

@@ -192,6 +192,14 @@ internal sealed class ServerImport
 
         if (address is null && host is not ("" or "*" or "localhost") && PeekOption("resolvers") is null)
             _file.Warnings.BuiltIn(Line, "host names of servers are resolved every 30 seconds, not only at the start.");
+
+        // HAProxy 2.6 reads the port with atoi, which stops at a slash.
+        if (port.Split('/') is [{ Length: > 0 } number, _, ..])
+        {
+            _file.Warnings.NeedsAction(Line, $"server {Name} {_address}", "the path after the port is ignored, as in HAProxy. Remove it.");
+            port = number;
+        }
+
         if (port is not ("" or "0") && port[0] is not ('+' or '-'))
             return $"{host}:{port}";
         if (clientPort is not null && int.TryParse(port is "" ? "0" : port, out var offset))

@@ -11,7 +11,7 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 /// </summary>
 internal static class StatsImport
 {
-    // Below the ports of LocalSockets.
+    // The port is just below the range that LocalSockets assigns.
     private const string LocalEndpoint = "127.0.0.1:27099";
 
     /// <returns>The sections that remain to be imported.</returns>
@@ -31,7 +31,7 @@ internal static class StatsImport
         ha.Block("admin").Block("http", serving[0].Head).SetQuoted("bind", LocalEndpoint);
         var metrics =
             Backend(serving[0].Head, ActionImport.MetricsBackend, [serving[0].Head.Rewrite("http-request", "set-path", "/metrics")]);
-        return [.. sections.SelectMany(section => HasStats(section) ? Forward(section, warnings) : [section]), metrics];
+        return [.. sections.SelectMany(section => HasStats(section) ? Forward(section, sections, warnings) : [section]), metrics];
     }
 
     private static bool HasStats(HaproxySection section) => section.IsHttp && section.Last("stats") is not null;
@@ -85,12 +85,12 @@ internal static class StatsImport
     }
 
     /// <summary>Returns the section and the backend that serves its statistics.</summary>
-    private static HaproxySection[] Forward(HaproxySection section, ImportWarnings warnings)
+    private static HaproxySection[] Forward(HaproxySection section, ImmutableArray<HaproxySection> all, ImportWarnings warnings)
     {
         var at = StatsLines(section).First();
         var (uri, name) = (UriOf(section), $"stats {(section.IsFrontend ? "" : "backend ")}{section.Name}");
 
-        // The rules of a frontend have already run.
+        // Copy a backend's rules to the generated backend. A frontend's rules run before that backend is selected.
         List<Statement> rules =
         [
             .. section.Lines.Where(line =>
@@ -104,7 +104,14 @@ internal static class StatsImport
             rules.Add(at.Rewrite(["http-request", "auth", "realm", realm, "unless", "{", "req.fhdr(authorization)", .. credentials, "}"]));
         }
 
-        var unsupported = StatsLines(section).Where(line => line[1] == "scope" || line.HasParseError)
+        if (FindRestrictingScope(section, all) is { } scope)
+        {
+            warnings.Changed(
+                scope, $"the status pages cannot be limited to some proxies, so {uri} is closed. Remove stats scope to show all proxies.");
+            rules = [at.Rewrite("http-request", "deny")];
+        }
+
+        var unsupported = StatsLines(section).Where(line => line.HasParseError)
             .Concat(section.IsFrontend ? [] : section.Lines.Where(line => line.Words is ["http-request", "allow", ..]).Select(_ => at));
         foreach (var line in unsupported)
         {
@@ -112,7 +119,7 @@ internal static class StatsImport
             rules = [at.Rewrite("http-request", "deny")];
         }
 
-        // The path is replaced as late as possible, so that the rules see the original. An allow ends the rules.
+        // Rewrite the path last, so that the other rules see the original path, but before an allow, which skips later rules.
         rules.InsertRange(rules.FindIndex(line => line[1] == "allow") is >= 0 and var allow ? allow : rules.Count,
         [
             at.Rewrite("http-request", "set-path", "/;csv", "if", "{", "url_sub", ";csv", "}"),
@@ -123,6 +130,15 @@ internal static class StatsImport
         warnings.Cosmetic(at, "stats", $"{uri} shows the status tables. The live page is at admin.http.bind, {LocalEndpoint}.");
         WarnIfAdmin(section, warnings);
         return [section with { Stats = (uri, name, at) }, Backend(at, name, rules)];
+    }
+
+    /// <summary>Consumes the <c>stats scope</c> lines. Returns the first one if together they hide a proxy; otherwise null.</summary>
+    private static Statement? FindRestrictingScope(HaproxySection section, ImmutableArray<HaproxySection> all)
+    {
+        var scopes = StatsLines(section).Where(line => line[1] == "scope").Select(line => line.Consume(3)).ToArray();
+        var hidden = all.Where(other => other.IsFrontend || other.IsBackend).Select(other => other.Name)
+            .Except(scopes.Select(line => line[2] == "." ? section.Name : line[2]));
+        return hidden.Any() ? scopes.FirstOrDefault() : null;
     }
 
     private static HaproxySection Backend(Statement at, string name, IEnumerable<Statement> rules) => new(at.Rewrite("backend", name),

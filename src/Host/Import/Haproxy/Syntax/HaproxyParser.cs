@@ -24,7 +24,7 @@ internal static class HaproxyParser
         {
             (file, number, var line) = source;
             var words = HaproxyTokenizer.Split(line, Value);
-            // A word in brackets opens a scope, a feature that was never put to use.
+            // A word in brackets declares a scope, which has no effect in the main configuration.
             if (words.Words.IsEmpty || words.Words[0].StartsWith('['))
                 continue;
             var statement = LegacySyntax.Modernize(new Statement(file, number, words.Words) { Sequence = statements.Count });
