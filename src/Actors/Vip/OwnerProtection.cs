@@ -58,5 +58,14 @@ internal static class OwnerProtection
                 WhileMaster = condition.IsHealthy ? WithoutPlan(condition) : RankPriority.Spared,
             };
 
+    /// <summary>
+    /// Lets the other nodes take the VIPs of a node that receives nothing from them. If clients do not reach it either, it yields every
+    /// VIP. Otherwise it defends only the VIPs that the plan gave it, because it may have taken the others from healthy owners.
+    /// </summary>
+    public static VipMessages.SetPreference ForDeafNode(VipMessages.SetPreference preference, bool hasClients, bool isPlannedOwner) =>
+        preference.Priority is not { } backupPriority || (hasClients && isPlannedOwner) ? preference
+        : hasClients ? preference with { WhileMaster = Math.Min(backupPriority, preference.WhileMaster ?? backupPriority) }
+        : new(RankPriority.Spared, RankPriority.Spared, "this node receives nothing from its peers or from clients");
+
     private static byte WithoutPlan(OwnerCondition condition) => Math.Min(OwnerPriority.Provisional, condition.MaxPriority);
 }

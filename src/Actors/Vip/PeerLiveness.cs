@@ -14,6 +14,9 @@ internal sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phase
     /// <summary>True if the process of at least one other node is running.</summary>
     public bool IsAnyAlive => Phases.Keys.Any(IsAlive);
 
+    /// <summary>True if no other node sends heartbeats, and the machine of at least one does not even reply to ARP.</summary>
+    public bool IsSilent => !IsAnyAlive && Phases.ContainsValue(PeerPhase.Dead);
+
     public PeerLiveness With(NodeLiveness life) =>
         new(Phases.SetItems(life.Addresses.Select(address => KeyValuePair.Create(address.ToString(), life.Phase))));
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
@@ -23,6 +24,8 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
 
     public PeerLiveness Peers { get; set; } = PeerLiveness.Unknown;
 
+    private Plan LastPlan => _snapshot is { Plan.Epoch: > 0 } ? _snapshot.Plan : memory.Last;
+
     // If neither side of a partition has a clear majority, the side with clients wins, because it has connections to lose.
     private byte MaxOwnerPriority => (_share, memory.Clients.HasClients) switch
     {
@@ -32,6 +35,10 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
         (not SiteShare.Minority, false) when memory.HadMajority => OwnerPriority.Uncertain,
         _ => OwnerPriority.Isolated,
     };
+
+    // True if this node may be unable to receive. The peers of such a node still receive its adverts, so it could hold VIPs that it cannot
+    // serve. A pair is exempt, because silence is the normal state of its survivor.
+    private bool MayBeDeaf => Peers.IsSilent && (memory.IsCutOff || (_share == SiteShare.Minority && Settings.Seeds.Length > 2));
 
     /// <param name="bytesIn">Received from clients since the process started.</param>
     /// <returns>True if preferences may have changed.</returns>
@@ -59,6 +66,16 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
     /// <param name="followsPlan">False while this node is not a settled member.</param>
     public VipMessages.SetPreference Select(VipSettings vip, bool isMaster, bool followsPlan)
     {
+        var preference = SelectByRank(vip, isMaster, followsPlan);
+        if (!MayBeDeaf)
+            return preference;
+
+        var isPlannedOwner = LastPlan.Rankings.GetValueOrDefault(vip.Name)?.Nodes.FirstOrDefault() == _self;
+        return OwnerProtection.ForDeafNode(preference, memory.Clients.HasClients, isPlannedOwner);
+    }
+
+    private VipMessages.SetPreference SelectByRank(VipSettings vip, bool isMaster, bool followsPlan)
+    {
         var condition = ConditionFor(vip);
         if (followsPlan && _snapshot is { Plan: var plan } snapshot && plan.Includes(_self)
             && plan.Rankings.GetValueOrDefault(vip.Name) is { } ranking
@@ -73,9 +90,8 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
                 condition with { HasWeightedSuccessor = hasWeightedSuccessor });
         }
 
-        var last = _snapshot is { Plan.Epoch: > 0 } ? _snapshot.Plan : memory.Last;
         return OwnerProtection.ForFallback(
-            RankPreference.Fallback(last.Rankings.GetValueOrDefault(vip.Name), _derived[vip.Name], _self), condition);
+            RankPreference.Fallback(LastPlan.Rankings.GetValueOrDefault(vip.Name), _derived[vip.Name], _self), condition);
     }
 
     private VipMessages.SetPreference WithOwner(VipMessages.SetPreference first, VipSettings vip, ClusterSnapshot snapshot)

@@ -158,6 +158,36 @@ public sealed class PreferenceSelectorTests
         Assert.InRange(PriorityOf(selector), idle + 1, OwnerPriority.Provisional - 1);
     }
 
+    [Theory]
+    [InlineData("h1", true, OwnerPriority.Uncertain)]
+    [InlineData("h2", true, 214)]
+    [InlineData("h1", false, RankPriority.Spared)]
+    [InlineData("h2", false, RankPriority.Spared)]
+    public void Master_that_receives_no_heartbeats_defends_only_its_planned_vips_and_only_while_it_has_clients(
+        string plannedOwner, bool hasClients, byte priority)
+    {
+        var selector = Selector(seeds: 3, Snapshots.Of(3, plannedOwner == "h1" ? PlanFor("h1", "h2", "h3") : PlanFor("h2", "h1", "h3")));
+        selector.Peers = DeadPeers("127.77.0.12", "127.77.0.13");
+        _memory.IsCutOff = true;
+        selector.OnTrafficRead(hasClients ? 100 : 0);
+
+        Assert.Equal(priority, PriorityOf(selector));
+    }
+
+    [Theory]
+    [InlineData(3, RankPriority.Spared)]
+    [InlineData(2, OwnerPriority.Isolated)]
+    public void Idle_master_outside_the_cluster_yields_if_its_peers_are_silent_except_in_a_pair(int seeds, byte priority)
+    {
+        var selector = Selector(seeds, ClusterSnapshot.Empty(Snapshots.Of(1).View.Self));
+        selector.Peers = DeadPeers("127.77.0.12");
+
+        Assert.Equal(priority, selector.Select(Vip, isMaster: true, followsPlan: false).WhileMaster);
+    }
+
+    private static PeerLiveness DeadPeers(params string[] addresses) =>
+        PeerLiveness.Unknown.With(new NodeLiveness([.. addresses.Select(IPAddress.Parse)], PeerPhase.Dead));
+
     private static int PriorityOf(PreferenceSelector selector) => selector.Select(Vip, true, true).WhileMaster!.Value;
 
     private static Plan PlanFor(params string[] nodes) => Plan.None with
