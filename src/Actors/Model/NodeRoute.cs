@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json.Serialization;
 using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Model;
@@ -11,6 +12,10 @@ namespace HaActors.Actors.Model;
 /// <param name="LinkLocal">Its IPv6 link-local address, or empty.</param>
 public sealed record NodeRoute(string Node, string Address, string LinkLocal)
 {
+    /// <summary>The still earlier owner to which this node forwards unknown connections. It replaces this node if this one fails.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodeRoute? Onward { get; init; }
+
     public static NodeRoute From(string node, Neighbour neighbour) =>
         new(
             node,

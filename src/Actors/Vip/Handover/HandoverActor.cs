@@ -121,7 +121,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
         _moves.CountReports();
         foreach (var (vip, previousOwner) in _moves.FindIdlePreviousOwners())
-            Step(vip, new HandoverEvent.PreviousOwnerDone(previousOwner, null));
+            Step(vip, new HandoverEvent.PreviousOwnerDone(previousOwner, ValidRouteOrNull(_moves[vip].Route?.Onward)));
 
         FindOwners();
     }

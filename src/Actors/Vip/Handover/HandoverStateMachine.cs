@@ -190,10 +190,12 @@ internal static class HandoverStateMachine
         if (s.Keeping is not { } keeping || keeping.Attempt != e.Attempt)
             return (s, []);
 
-        var kept = keeping with { Route = e.Route };
-        return e.Route is null
-            ? (s with { Keeping = null }, [new SendReply(keeping.NewOwner, e.Attempt, null)])
-            : (s with { Keeping = kept }, ReplyFor(kept));
+        if (e.Route is null)
+            return (s with { Keeping = null }, [new SendReply(keeping.NewOwner, e.Attempt, null)]);
+
+        var onward = s.Route is { } route && route.Node != keeping.NewOwner ? route with { Onward = null } : null;
+        var kept = keeping with { Route = e.Route with { Onward = onward } };
+        return (s with { Keeping = kept }, ReplyFor(kept));
     }
 
     private static ImmutableArray<HandoverEffect> ReplyFor(Keeping keeping) =>
@@ -249,6 +251,9 @@ internal static class HandoverStateMachine
     {
         if (s.Route?.Node != e.PreviousOwner)
         {
+            if (s.Route?.Onward?.Node == e.PreviousOwner)
+                s = s with { Route = s.Route with { Onward = null } };
+
             return s.Taking is { } taking && taking.PreviousRoute?.Node == e.PreviousOwner
                 ? (s with { Taking = taking with { PreviousRoute = e.Next } }, [])
                 : (s, []);
@@ -261,7 +266,9 @@ internal static class HandoverStateMachine
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnNodeLost(HandoverState s, NodeLost e)
     {
-        var (next, effects) = OnPreviousOwnerDone(s, new PreviousOwnerDone(e.Node, null));
+        // Bypass the lost node, so that the connections of the owner before it survive.
+        var onward = s.Route?.Node == e.Node && s.Route.Onward?.ToNeighbour() is not null ? s.Route.Onward : null;
+        var (next, effects) = OnPreviousOwnerDone(s, new PreviousOwnerDone(e.Node, onward));
         if (next.Taking is { Step: not TakingStep.Ready } taking && taking.Owner == e.Node)
             (next, effects) = (next with { Taking = null }, effects.Add(ProceedFor(taking, isAgreed: false)));
 

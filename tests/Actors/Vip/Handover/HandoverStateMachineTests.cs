@@ -37,6 +37,34 @@ public sealed class HandoverStateMachineTests
         Assert.Null(_state.Keeping);
     }
 
+    [Theory]
+    [InlineData("h3", true)]
+    [InlineData("h1", false)]
+    public void Owner_names_its_predecessor_in_the_reply_unless_the_vip_moves_back_to_it(string newOwner, bool isNamed)
+    {
+        _state = HandoverState.Initial with { IsMaster = true, Route = ToH1 };
+        Step(new HandoverRequested(7, newOwner));
+
+        Assert.Contains(new SendReply(newOwner, 7, ToH2 with { Onward = isNamed ? ToH1 : null }), Step(new Kept(7, ToH2)));
+    }
+
+    [Fact]
+    public void Owner_redirects_to_the_owner_before_last_when_the_previous_owner_fails()
+    {
+        _state = HandoverState.Initial with { IsMaster = true, Route = ToH2 with { Onward = ToH1 } };
+
+        Assert.Equal([new Redirect(0, ToH1, IsOwner: true)], Step(new NodeLost("h2")));
+    }
+
+    [Fact]
+    public void Owner_does_not_redirect_to_an_earlier_owner_that_has_finished_draining()
+    {
+        _state = HandoverState.Initial with { IsMaster = true, Route = ToH2 with { Onward = ToH1 } };
+        Assert.Empty(Step(new PreviousOwnerDone("h1", null)));
+
+        Assert.Equal([new StopRedirect()], Step(new NodeLost("h2")));
+    }
+
     [Fact]
     public void Vip_offer_reuses_a_handover_that_is_already_in_progress()
     {
