@@ -35,6 +35,8 @@ internal static class AkkaConfigBuilder
                 retry-gate-closed-for = 1s
                 # Each connection checks for pending acknowledgements twice in this time. The sender retransmits after 2 s.
                 system-message-ack-piggyback-timeout = 1s
+                # A removed node waits twice this long for its unreachable peers, and runs no health checks until it has restarted.
+                flush-wait-on-shutdown = 500ms
                 dot-netty.tcp {
                   transport-class = "HaActors.Host.Peers.PeerTransport, haactors"
                   hostname = {{HoconText.Quote(node.Address.ToString())}}
