@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using HaActors.Net.Native.Processes;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
@@ -20,6 +21,9 @@ internal sealed partial class StopSignals : IDisposable
     public StopSignals(ILogger logger)
     {
         _logger = logger;
+
+        // nohup starts a program with SIGHUP ignored, and the runtime installs no handler for an ignored signal.
+        SignalDisposition.StopIgnoring(SignalDisposition.Hangup);
         _registrations =
         [
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal),
