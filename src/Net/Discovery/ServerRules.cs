@@ -15,6 +15,9 @@ public static class ServerRules
             return null;
         if (server.MaxConnections > 0 || server.SendProxy != ProxyHeader.None)
             return $"{server.Name}: frontend {kernel.Name} has mode kernel, which supports neither maxconn nor send-proxy";
+        var direct = settings.Frontends.Where(each => each.Kernel is { IsDirect: true } && each.Backend == backend.Name).ToArray();
+        if (direct.Length > 0 && server.Port > 0 && !direct.Any(each => each.HasPort(server.Port)))
+            return $"{server.Name}: frontend {direct[0].Name} has direct-routing, which cannot forward to another port";
 
         var binds = kernel.Binds.Concat(kernel.Kernel!.UdpBinds);
         return IPAddress.TryParse(server.Host, out var address)

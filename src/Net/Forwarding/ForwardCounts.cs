@@ -1,5 +1,6 @@
 using System.Globalization;
 using HaActors.Net.Link.Nftables;
+using HaActors.Net.Steering;
 
 namespace HaActors.Net.Forwarding;
 
@@ -18,11 +19,21 @@ internal sealed class ForwardCounts
     /// <summary>The total of a server.</summary>
     public long Of(string backend, string server) => Sum((backend, server));
 
-    /// <summary>Reads the counters of the table that a script created.</summary>
-    public void Read(Nft nft, ForwardScript script)
+    /// <summary>Reads the counters of the tables that the scripts created.</summary>
+    public void Read(Nft nft, ForwardScript script, IEnumerable<DirectScript> direct)
     {
-        if (nft.TryRun($"list counters table inet {ForwardScript.Table}", out var listing))
-            _current = Parse(listing, script);
+        if (nft.ReadCounters("inet", ForwardScript.Table) is not { } counters)
+            return;
+        _current = Parse(counters, script);
+        foreach (var table in direct)
+        {
+            var packets = nft.ReadCounters(table.Family, DirectFlows.Table) ?? [];
+            foreach (var target in table.Serving)
+            {
+                foreach (var key in new[] { ("", target.Frontend), (target.Backend, target.Server) })
+                    _current[key] = _current.GetValueOrDefault(key) + packets.GetValueOrDefault(target.Counter);
+            }
+        }
     }
 
     /// <summary>Accumulates the current counts, because the table's counters restart at zero.</summary>
@@ -33,22 +44,14 @@ internal sealed class ForwardCounts
         _current = [];
     }
 
-    /// <summary>Parses nft's output: "counter s0 {", followed by a line "packets 5 bytes 300".</summary>
-    internal static Dictionary<(string Group, string Name), long> Parse(string listing, ForwardScript script)
+    /// <summary>Assigns the counters f0, f1 … to frontends and s0, s1 … to servers.</summary>
+    internal static Dictionary<(string Group, string Name), long> Parse(Dictionary<string, long> counters, ForwardScript script)
     {
         var counts = new Dictionary<(string, string), long>();
-        var tokens = listing.Split([' ', '\t', '\n'], StringSplitOptions.RemoveEmptyEntries);
-        for (var i = 0; i + 4 < tokens.Length; i++)
+        foreach (var (name, packets) in counters)
         {
-            if (tokens[i] != "counter"
-                || tokens[i + 3] != "packets"
-                || !int.TryParse(tokens[i + 1].AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-            {
-                continue;
-            }
-
-            var key = tokens[i + 1][0] == 'f' ? ("", script.Frontends[number]) : script.Servers[number];
-            counts[key] = long.Parse(tokens[i + 4], CultureInfo.InvariantCulture);
+            if (int.TryParse(name.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+                counts[name[0] == 'f' ? ("", script.Frontends[number]) : script.Servers[number]] = packets;
         }
 
         return counts;

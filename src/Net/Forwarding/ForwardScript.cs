@@ -17,8 +17,8 @@ internal sealed class ForwardScript
     /// <summary>The table's name, in the inet family.</summary>
     public const string Table = "haactors_forward";
 
-    // Any number will do, if all nodes have the same.
-    private const string Seed = "seed 0x48415350";
+    /// <summary>The hash seed. Its value is arbitrary, but must be the same on all nodes.</summary>
+    public const string Seed = "seed 0x48415350";
 
     private const string Flags = "tcp flags & (fin | syn | rst | ack)";
 
@@ -42,7 +42,7 @@ internal sealed class ForwardScript
         _text.Append($"add table inet {Table}{flags}\ndelete table inet {Table}\nadd table inet {Table}{flags}\n");
         foreach (var pool in _pools)
         {
-            foreach (var family in pool.Servers.GroupBy(server => IsV4(server.Endpoint)))
+            foreach (var family in ReachableServers(pool).GroupBy(server => IsV4(server.Endpoint)))
                 WriteServers(pool, family);
         }
 
@@ -66,19 +66,29 @@ internal sealed class ForwardScript
     {
         var first = _servers.Count;
         var ip = family.Key ? "ip" : "ip6";
+        var chain = ChainOf(pool, family.Key);
+        _text.Append($"add chain inet {Table} {chain}\n");
         foreach (var server in family)
         {
             var name = $"s{_servers.Count}";
             _text.Append($"add counter inet {Table} {name}\nadd chain inet {Table} {name}\n");
+            if (StickySet.Of(pool, server) is { } clients)
+            {
+                _text.Append($"add set inet {Table} {clients.Declaration}\n");
+                AddRule(chain, $"{clients.Match} goto {name}");
+                AddRule(name, clients.Update);
+            }
+
             AddRule(name, $"meta l4proto {{ tcp, udp }} counter name {name} dnat {ip} to {server.Endpoint}");
             _servers.Add((pool.Name, server.Name));
         }
 
-        var chain = ChainOf(pool, family.Key);
-        _text.Append($"add chain inet {Table} {chain}\n");
+        var open = pool.Servers.Where(server => IsV4(server.Endpoint) == family.Key).ToArray();
+        if (open.Length == 0)
+            return;
         var schedule = pool.Balance == BalanceAlgorithm.Source
-            ? ServerSchedule.Hashed([.. family.Select(server => (server.Name, server.Weight))])
-            : ServerSchedule.Cycle([.. family.Select(server => server.Weight)]);
+            ? ServerSchedule.Hashed([.. open.Select(server => (server.Name, server.Weight))])
+            : ServerSchedule.Cycle([.. open.Select(server => server.Weight)]);
         var number = pool.Balance switch
         {
             BalanceAlgorithm.Source => $"jhash {ip} saddr mod {schedule.Length} {Seed}",
@@ -100,7 +110,7 @@ internal sealed class ForwardScript
             _text.Append($"add chain inet {Table} {chain}\n");
         foreach (var (frontend, match) in _matches)
         {
-            if (PoolOf(frontend) is not { } pool || !pool.Servers.Any(server => IsV4(server.Endpoint) == match.IsV4))
+            if (PoolOf(frontend) is not { } pool || !ReachableServers(pool).Any(server => IsV4(server.Endpoint) == match.IsV4))
                 continue;
             // An untracked connection may belong to the proxy, which served the frontend before a reload.
             var isStateless = IsStateless(pool);
@@ -133,7 +143,8 @@ internal sealed class ForwardScript
             if (PoolOf(frontend) is not { Balancing.SourceClient: false } pool)
                 continue;
             // The port alone would also match connections that other programs translate, such as those to a Kubernetes service.
-            var servers = pool.Servers.Where(server => IsV4(server.Endpoint) == match.IsV4).Select(server => server.Endpoint.Address);
+            var servers = ReachableServers(pool).Where(server => IsV4(server.Endpoint) == match.IsV4)
+                .Select(server => server.Endpoint.Address);
             if (match.Address is not null)
                 AddRule("out", $"ct status dnat {match.AfterNat} masquerade");
             else if (string.Join(", ", servers.Distinct()) is { Length: > 0 } addresses)
@@ -198,6 +209,10 @@ internal sealed class ForwardScript
     /// Otherwise an untracked connection is useless, as its server would not recognize it either.
     /// </summary>
     public static bool IsStateless(ServerPool? pool) => pool is { Balance: BalanceAlgorithm.Source, Balancing.SourceClient: true };
+
+    /// <summary>The servers that can get new connections: first those of the algorithm, then those with sticky clients.</summary>
+    private static IEnumerable<PoolServer> ReachableServers(ServerPool pool) =>
+        pool.Servers.Concat(pool.BoundOnly.Where(server => StickySet.Of(pool, server) is not null));
 
     private static bool IsV4(IPEndPoint endpoint) => endpoint.AddressFamily == AddressFamily.InterNetwork;
 }

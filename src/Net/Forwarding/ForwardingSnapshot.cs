@@ -20,7 +20,8 @@ internal sealed record ForwardingSnapshot(
     /// Receives the flows that match <see cref="ForwardingState.BypassesNat"/>, to save a second pass over the table.
     /// </param>
     /// <exception cref="Native.LinuxException">The conntrack table cannot be read.</exception>
-    public static ForwardingSnapshot Of(ForwardingState state, ForwardCounts counts, List<(byte Family, byte[] Id)> bypassing)
+    public static ForwardingSnapshot Of(
+        ForwardingState state, DirectRouting direct, ForwardCounts counts, List<(byte Family, byte[] Id)> bypassing)
     {
         var (frontends, servers, sum) = (new Dictionary<string, long>(), new Dictionary<(string, string), long>(), 0L);
         var here = state.LocalAddresses;
@@ -30,22 +31,29 @@ internal sealed record ForwardingSnapshot(
                 bypassing.Add((connection.Family, connection.Id));
             if (!connection.IsOpen || !here.Contains(connection.Destination) || state.Find(connection) is not ({ } frontend, var server))
                 return;
-            frontends[frontend.Name] = frontends.GetValueOrDefault(frontend.Name) + 1;
-            servers[(frontend.Backend, server)] = servers.GetValueOrDefault((frontend.Backend, server)) + 1;
-            sum++;
+            Add(frontend.Name, frontend.Backend, server, 1);
         });
+        foreach (var (target, sessions) in direct.Poll(here))
+            Add(target.Frontend, target.Backend, target.Server, sessions);
         return new ForwardingSnapshot(
             sum,
             [
-                .. state.Frontends.Select(frontend =>
+                .. state.Frontends.Union(direct.Frontends).Select(frontend =>
                     new FrontendCounters(frontend, frontends.GetValueOrDefault(frontend), counts.Of(frontend), 0, 0, 0)
                     {
-                        IsOpen = state.IsOpen(frontend),
+                        IsOpen = state.IsOpen(frontend) || direct.IsOpen(frontend),
                     }),
             ],
-            state.Servers.ToImmutableDictionary(
+            state.Servers.Union(direct.Servers).ToImmutableDictionary(
                 server => server,
                 server => new ServerCounters(
                     server.Backend, server.Server, servers.GetValueOrDefault(server), counts.Of(server.Backend, server.Server), 0, 0, 0)));
+
+        void Add(string frontend, string backend, string server, long sessions)
+        {
+            frontends[frontend] = frontends.GetValueOrDefault(frontend) + sessions;
+            servers[(backend, server)] = servers.GetValueOrDefault((backend, server)) + sessions;
+            sum += sessions;
+        }
     }
 }

@@ -96,15 +96,15 @@ internal sealed class ForwardingState
     }
 
     /// <summary>
-    /// True for a flow that Linux tracked before its frontend or its VIP was here. NAT sees only the first packet of a flow, so a client
-    /// that keeps sending from one port would never reach a server.
+    /// True for a flow that Linux tracked before the frontend opened or the VIP arrived. NAT sees only the first packet of a flow, so a
+    /// client that keeps sending from one port would never reach a server.
     /// </summary>
     public bool BypassesNat(in TrackedConnection connection) =>
         connection is { IsRestartable: true, IsTranslated: false } && LocalAddresses.Contains(connection.Destination)
         && !LocalAddresses.Contains(connection.Client) && Find(connection) is ({ } frontend, "") && IsOpen(frontend.Name);
 
-    // A connection to the same port of another machine is not ours, even if another program translates it. One to a VIP that has moved
-    // away is recognized by its server.
+    // A wildcard bind does not cover a connection to another machine, even if another program translates it. A connection to a VIP that
+    // has moved away is recognized by its server.
     private bool IsForAnyAddress(in TrackedConnection connection, FrontendSettings frontend) =>
         LocalAddresses.Contains(connection.Destination)
             ? connection.IsTranslated || connection.IsRestartable

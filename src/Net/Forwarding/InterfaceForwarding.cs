@@ -6,16 +6,16 @@ using HaActors.Net.Link.Nftables;
 namespace HaActors.Net.Forwarding;
 
 /// <summary>
-/// Enables IPv4 forwarding interface by interface and leaves <c>net.ipv4.ip_forward</c> to other programs. Docker, libvirt or the operator
-/// therefore still find it off and turn it on themselves, which shows that forwarding must outlast this process. The changed interfaces
-/// are recorded as chain names in an empty table, so that the next run can revert them after a crash. One thread.
+/// Enables IPv4 forwarding per interface and does not change <c>net.ipv4.ip_forward</c>. If Docker, libvirt or the operator enables that
+/// setting later, forwarding must stay on after this process exits. The changed interfaces are recorded as chain names in an empty table,
+/// so that the next run can revert them after a crash. Not thread-safe.
 /// </summary>
 internal sealed partial class InterfaceForwarding(Nft nft)
 {
     /// <summary>The table's name, in the inet family. It has no owner, because it must outlive this process.</summary>
     public const string Table = "haactors_forwarding_was_off";
 
-    // Left by a crash of a release that turned ip_forward on. Other programs may depend on that by now.
+    // Release 0.1 enabled ip_forward and left this table after a crash. The setting stays on, because other programs may depend on it.
     private const string ObsoleteTable = "haactors_forward_was_off";
 
     private readonly HashSet<string> _changed = [];
@@ -33,10 +33,10 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     private static bool IsOnGlobally => SystemSettings.Read("net/ipv4/ip_forward") != 0;
 
     /// <summary>Enables forwarding on every interface, unless it is on for the whole machine.</summary>
-    /// <returns>Null, or why that is not possible.</returns>
+    /// <returns>Null on success, otherwise the error.</returns>
     public string? Enable() => Update(onlyNew: false);
 
-    /// <summary>Enables forwarding on interfaces that have appeared, and notices when another program has turned it on globally.</summary>
+    /// <summary>Enables forwarding on interfaces that have appeared, and detects whether another program has enabled it globally.</summary>
     public void Refresh() => _ = Update(onlyNew: true);
 
     /// <summary>Leaves forwarding on from now on, because traffic of other programs depends on it.</summary>
@@ -106,7 +106,7 @@ internal sealed partial class InterfaceForwarding(Nft nft)
         _ = nft.TryRun($"delete table inet {Table}\n", out _);
     }
 
-    // An interface that has gone needs nothing.
+    // A removed interface counts as enabled, because there is nothing to change.
     private static bool IsOn(string name) => !SystemSettings.Has(PathOf(name)) || SystemSettings.Read(PathOf(name)) != 0;
 
     private static string Decode(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));

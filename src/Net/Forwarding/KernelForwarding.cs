@@ -15,8 +15,9 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Net.Forwarding;
 
 /// <summary>
-/// Forwards connections and datagrams to servers in the kernel, with an nftables table (<see cref="ForwardScript"/>). A dedicated thread
-/// does all work in order, in the network namespace of the creating thread. A crash guard reverts whatever process exit does not.
+/// Forwards connections and datagrams to servers in the kernel, by NAT (<see cref="ForwardScript"/>) or direct routing
+/// (<see cref="DirectScript"/>). A dedicated thread does all work in order, in the network namespace of the creating thread. A crash guard
+/// reverts the changes that would outlive the process.
 /// </summary>
 public sealed partial class KernelForwarding : IDisposable
 {
@@ -35,6 +36,7 @@ public sealed partial class KernelForwarding : IDisposable
     private readonly ForwardCounts _counts = new();
     private readonly ILogger _logger;
     private readonly Nft _nft;
+    private readonly DirectRouting _direct;
     private readonly PathCounters _paths = new();
     private readonly ForwardingMonitor _monitor;
     private readonly InterfaceForwarding _forwarding;
@@ -44,6 +46,8 @@ public sealed partial class KernelForwarding : IDisposable
     private CrashGuard? _guard;
     private ForwardScript? _script;         // the active script
     private ImmutableHashSet<(string, WireAddress, int)> _serving = [];     // the servers when stale flows were last deleted
+    private string _loaded = "";            // the text of all active rules
+    private bool _usesNat;                  // since the table was created; only NAT needs IP forwarding
     private bool _isStale;
     private string? _lastWarning;
     private long _nextPoll;                     // a value of Environment.TickCount64
@@ -58,9 +62,10 @@ public sealed partial class KernelForwarding : IDisposable
         _monitor = new ForwardingMonitor(problems ?? new NodeProblems(TimeProvider.System), logger);
         (_logger, _nft, _states) = (logger, new Nft(ownsTables), new KernelStateMonitor(driftEvents));
         (_forwarding, _liberal) = (new InterfaceForwarding(_nft), SysctlSwitch.LiberalTracking(_nft));
-        // Must happen now, because it needs a low descriptor number. A previous run may also have left state behind.
+        _direct = new DirectRouting(_nft);
+        // Open nftables now, while a low descriptor number is available, and remove any state that a previous run left behind.
         if (!_nft.OwnsTables)
-            _ = _nft.DeleteTable("inet", ForwardScript.Table);
+            DeleteTables();
         Descriptor = _nft.Descriptor;
         _forwarding.Restore();
         _liberal.Restore();
@@ -70,6 +75,8 @@ public sealed partial class KernelForwarding : IDisposable
 
     /// <summary>The descriptor that owns the table, or a negative value. The table is removed when the last process closes it.</summary>
     public int Descriptor { get; }
+
+    private ImmutableArray<FrontendSettings> OpenFrontends => [.. _state.OpenFrontends, .. _direct.OpenFrontends];
 
     /// <summary>Returns the forwarding statistics. They may be somewhat old if polling the kernel is slow.</summary>
     internal ForwardingSnapshot Read()
@@ -96,17 +103,21 @@ public sealed partial class KernelForwarding : IDisposable
     {
         var error = Invoke(() =>
         {
-            if (frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? []).Any(bind => bind.AddressFamily == AddressFamily.InterNetworkV6)
+            if (frontend.Kernel is not { IsDirect: true }
+                && frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? []).Any(bind => bind.AddressFamily == AddressFamily.InterNetworkV6)
                 && CheckIPv6Forwarding() is { } problem)
             {
                 return problem;
             }
 
-            var undo = _state.OpenFrontend(frontend);
+            var former = OpenFrontends.FirstOrDefault(open => open.Name == frontend.Name);
+            var undo = SetOpen(frontend);
             _serving = [];
             if (Apply() is not { } error)
                 return null;
             undo();
+            if (former is not null)
+                SetOpen(former);
             return error;
         });
         if (error is not null)
@@ -114,10 +125,10 @@ public sealed partial class KernelForwarding : IDisposable
     }
 
     /// <summary>Stops accepting new connections before it returns. Existing connections continue.</summary>
-    public void Close(string frontend) => Invoke(() => _state.CloseFrontend(frontend) ? Apply() : null);
+    public void Close(string frontend) => Invoke(() => _state.CloseFrontend(frontend) || _direct.Close(frontend) ? Apply() : null);
 
     /// <summary>Replaces a backend's servers for new connections. UDP flows to a removed server move to another one.</summary>
-    public void Replace(ServerPool pool) => TryPost(() => _isStale |= _state.SetPool(pool));
+    public void Replace(ServerPool pool) => TryPost(() => _isStale |= _state.SetPool(pool) || _direct.Uses(pool.Name));
 
     /// <summary>
     /// Ends the matching connections; clients notice when they next send. Connections that need no state on a node continue.
@@ -137,6 +148,7 @@ public sealed partial class KernelForwarding : IDisposable
                     && (filter.Frontend ?? frontend.Name) == frontend.Name
                     && (filter.Backend ?? frontend.Backend) == frontend.Backend
                     && (filter.Server ?? server) == server);
+                ended += _direct.Kill(filter);
                 return error;
             });
         }
@@ -144,7 +156,7 @@ public sealed partial class KernelForwarding : IDisposable
         return ended;
     }
 
-    /// <summary>Undoes everything and ends the thread.</summary>
+    /// <summary>Removes the tables, restores the sysctls and stops the thread.</summary>
     public void Dispose()
     {
         if (_work.IsAddingCompleted)
@@ -173,7 +185,7 @@ public sealed partial class KernelForwarding : IDisposable
         _guard?.Dispose();
     }
 
-    /// <returns>False: this object has been disposed of.</returns>
+    /// <returns>False if this object has been disposed.</returns>
     private bool TryPost(Action work)
     {
         try
@@ -206,21 +218,47 @@ public sealed partial class KernelForwarding : IDisposable
         return !isQueued ? "this node is stopping" : done.Task.Wait(WorkerTimeout) ? done.Task.Result : "the kernel did not respond";
     }
 
+    /// <summary>Opens a frontend for either NAT or direct routing, and closes it for the other.</summary>
+    /// <returns>An action that undoes the opening.</returns>
+    private Action SetOpen(FrontendSettings frontend)
+    {
+        if (frontend.Kernel is not { IsDirect: true })
+        {
+            _direct.Close(frontend.Name);
+            return _state.OpenFrontend(frontend);
+        }
+
+        _state.CloseFrontend(frontend.Name);
+        _direct.Open(frontend);
+        return () => _direct.Close(frontend.Name);
+    }
+
     /// <summary>Loads the current state into the kernel.</summary>
     /// <returns>Null on success. Otherwise the error, and the previous table remains.</returns>
     private string? Apply()
     {
         _isStale = false;
         var script = new ForwardScript(_nft.Flags, _state.OpenFrontends, _state.Pools);
+        ImmutableArray<DirectScript> direct;
+        try
+        {
+            direct = _direct.Prepare(_state.Pools);
+        }
+        catch (LinuxException e)
+        {
+            return e.Message;
+        }
+
         if (_script is not null)
         {
-            _counts.Read(_nft, _script);
+            _counts.Read(_nft, _script, _direct.Active);
             ReadPaths();
         }
 
-        var error = _script is null ? _forwarding.Enable() : null;
+        var startsNat = !_usesNat && !_state.OpenFrontends.IsEmpty;
+        var error = startsNat ? _forwarding.Enable() : null;
         UpdateCrashGuard();
-        if ((error ?? Load(script)) is { } problem)
+        if ((error ?? Load(script, direct)) is { } problem)
         {
             if (_script is null)
                 Undo();
@@ -228,12 +266,21 @@ public sealed partial class KernelForwarding : IDisposable
         }
 
         _script = script;
-        Ports = [.. _state.OpenFrontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
-        _states.Add(_forwarding.State);
+        Ports = [.. OpenFrontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
+        _usesNat |= startsNat;
+        if (_usesNat)
+            _states.Add(_forwarding.State);
+        if (!_direct.Excluded.IsEmpty)
+        {
+            var servers = _direct.Excluded.Select(each => $"{each.Backend}/{each.Server.Name} ({each.Server.Endpoint})");
+            WarnOnce($"Direct routing does not use {string.Join(", ", servers)}: a server must be another machine in a network of this "
+                + "node, with a port of the frontend.");
+        }
+
         if (script.CanTakeOverFlows)
             EnableLiberalTracking();
         if (!_nft.OwnsTables)
-            _states.Add(new KernelState(TableState, () => _nft.HasTable("inet", ForwardScript.Table), () => Load(script)));
+            _states.Add(new KernelState(TableState, HasTables, () => Load(script, direct)));
         RunConntrackAction(DeleteStaleFlows);
         RunConntrackAction(Poll);
         return null;
@@ -255,10 +302,25 @@ public sealed partial class KernelForwarding : IDisposable
         ? null
         : "net.ipv6.conf.all.forwarding is 0: set it to 1, and accept_ra to 2 on interfaces that use router advertisements";
 
-    private string? Load(ForwardScript script)
+    private bool HasTables() =>
+        _nft.HasTable("inet", ForwardScript.Table) && _direct.Active.All(script => _nft.HasTable(script.Family, DirectFlows.Table));
+
+    private void DeleteTables()
     {
-        if (!_nft.TryRun(script + PathCounters.Script(_state.All), out var output))
+        _ = _nft.DeleteTable("inet", ForwardScript.Table);
+        foreach (var family in DirectFlows.Families.Where(family => _nft.HasTable(family, DirectFlows.Table)))
+            _ = _nft.DeleteTable(family, DirectFlows.Table);
+    }
+
+    private string? Load(ForwardScript script, ImmutableArray<DirectScript> direct)
+    {
+        var text = script + PathCounters.Script(_state.All) + string.Concat(direct);
+        var update = TableUpdate.Rewrite(_loaded, text);
+        // An update fails if another program has removed the table.
+        if (!_nft.TryRun(update, out var output) && (update == text || !_nft.TryRun(text, out output)))
             return Nft.FirstLine(output);
+        _loaded = text;
+        _direct.OnLoaded(direct);
         _paths.OnLoaded(_state.All);
         _counts.OnTableReplaced();
         return null;
@@ -296,11 +358,13 @@ public sealed partial class KernelForwarding : IDisposable
     {
         _nextMaintenance = Environment.TickCount64 + (long)KernelStateMonitor.Interval.TotalMilliseconds;
         _states.Check();
-        _forwarding.Refresh();
+        if (_usesNat)
+            _forwarding.Refresh();
+        _isStale |= _direct.HasNewNeighbour(_state.Pools);
         ReadPaths();
         UpdateCrashGuard();
-        _monitor.Update(_state.OpenFrontends, _state.Pools, _paths.Totals);
-        if (!_state.OpenFrontends.IsEmpty || Environment.TickCount64 < _nextPoll)
+        _monitor.Update(OpenFrontends, _state.Pools, _paths.Totals);
+        if (!OpenFrontends.IsEmpty || Environment.TickCount64 < _nextPoll)
             return;
         RunConntrackAction(Poll);
         // No frontend is open, so clean up once the last connection has ended.
@@ -312,10 +376,10 @@ public sealed partial class KernelForwarding : IDisposable
     {
         var start = Environment.TickCount64;
         Volatile.Write(ref _nextPoll, start + MinPollInterval);
-        _counts.Read(_nft, _script!);
+        _counts.Read(_nft, _script!, _direct.Active);
         _state.LocalAddresses = LocalAddresses.All();
         var bypassing = new List<(byte Family, byte[] Id)>();
-        _snapshot = ForwardingSnapshot.Of(_state, _counts, bypassing);
+        _snapshot = ForwardingSnapshot.Of(_state, _direct, _counts, bypassing);
         if (bypassing.Count > 0)
             TrackedConnections.DeleteEntries(bypassing);
         var end = Environment.TickCount64;
@@ -337,20 +401,21 @@ public sealed partial class KernelForwarding : IDisposable
         if (_script is not null)
             ReadPaths();
         _monitor.Clear();
-        _ = _nft.DeleteTable("inet", ForwardScript.Table);
+        DeleteTables();
+        _direct.OnLoaded([]);
         _states.Remove(_forwarding.State.Description);
         _states.Remove(_liberal.State.Description);
         _states.Remove(TableState);
         _forwarding.Restore();
         _liberal.Restore();
-        _script = null;
+        (_script, _loaded, _usesNat) = (null, "", false);
         _guard?.Watch([]);
     }
 
     private void UpdateCrashGuard()
     {
-        ImmutableArray<string> items =
-            [.. _forwarding.GuardItems, .. _liberal.GuardItems, .. _nft.OwnsTables ? [] : (string[])[$"inet:{ForwardScript.Table}"]];
+        string[] tables = [$"inet:{ForwardScript.Table}", .. DirectFlows.Families.Select(family => $"{family}:{DirectFlows.Table}")];
+        ImmutableArray<string> items = [.. _forwarding.GuardItems, .. _liberal.GuardItems, .. _nft.OwnsTables ? [] : tables];
         if (!items.IsEmpty)
             _guard ??= CrashGuard.TryStart(out _);
         _guard?.Watch(items);

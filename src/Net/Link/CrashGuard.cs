@@ -57,7 +57,7 @@ public sealed class CrashGuard : IDisposable
         for item in $rest; do
             case $item in
                 nft:*) nft delete table netdev "${item#nft:}" ;;
-                inet:* | arp:*) nft delete table "${item%%:*}" "${item#*:}" ;;
+                inet:* | arp:* | ip:* | ip6:*) nft delete table "${item%%:*}" "${item#*:}" ;;
                 sys:*) item=${item#sys:}; echo "${item#*=}" >"/proc/sys/${item%%=*}" ;;
                 forwarding:*)
                     [ "$(cat /proc/sys/net/ipv4/ip_forward)" = 0 ] && echo 0 >"/proc/sys/net/ipv4/conf/${item#*:}/forwarding" ;;
@@ -115,7 +115,8 @@ public sealed class CrashGuard : IDisposable
 
     /// <summary>
     /// Replaces the cleanup list. Each item has no spaces and is "ADDRESS/LENGTH@INTERFACE", "link:NUMBER", "nft:TABLE", "inet:TABLE",
-    /// "arp:TABLE", "sys:PATH=VALUE" or "forwarding:INTERFACE". The last is skipped if another program has turned ip_forward on.
+    /// "arp:TABLE", "ip:TABLE", "ip6:TABLE", "sys:PATH=VALUE" or "forwarding:INTERFACE". The last is skipped if another program has
+    /// turned ip_forward on.
     /// </summary>
     public void Watch(IEnumerable<string> items)
     {

@@ -12,6 +12,9 @@ public readonly record struct InterfaceAddress(int InterfaceIndex, WireAddress A
     /// interface.
     /// </summary>
     public bool IsOnOwnLink { get; init; }
+
+    /// <summary>The label of an IPv4 address, up to 15 ASCII characters; null for none. It is set only when the address is new.</summary>
+    public string? Label { get; init; }
 }
 
 /// <summary>The kernel's address table, as used by the redundancy thread. Calls never block or throw. Not thread-safe.</summary>

@@ -12,6 +12,11 @@ public static class Binds
         one.Port == other.Port && one.AddressFamily == other.AddressFamily
         && (one.Address.Equals(other.Address) || one.IsOnAllAddresses() || other.IsOnAllAddresses());
 
-    private static bool IsOnAllAddresses(this IPEndPoint endpoint) =>
+    /// <summary>Whether a TCP or UDP bind of the frontend has the port.</summary>
+    public static bool HasPort(this FrontendSettings frontend, int port) =>
+        frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? []).Any(bind => bind.Port == port);
+
+    /// <summary>Whether the endpoint has the wildcard address of its family.</summary>
+    public static bool IsOnAllAddresses(this IPEndPoint endpoint) =>
         endpoint.Address.Equals(IPAddress.Any) || endpoint.Address.Equals(IPAddress.IPv6Any);
 }

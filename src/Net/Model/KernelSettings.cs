@@ -5,4 +5,11 @@ namespace HaActors.Net.Model;
 
 /// <summary>The settings of a frontend in mode kernel, where Linux forwards connections to the servers.</summary>
 /// <param name="UdpBinds">The UDP endpoints, in addition to the TCP endpoints in <see cref="FrontendSettings.Binds"/>.</param>
-public sealed record KernelSettings(ImmutableArray<IPEndPoint> UdpBinds);
+public sealed record KernelSettings(ImmutableArray<IPEndPoint> UdpBinds)
+{
+    /// <summary>
+    /// Packets go to the server's MAC address without translation, and the server replies directly to the client (keepalived
+    /// <c>lb_kind DR</c>). False for NAT.
+    /// </summary>
+    public bool IsDirect { get; init; }
+}

@@ -4,6 +4,7 @@ namespace HaActors.Net.Native;
 internal static class Errno
 {
     public const int NotPermitted = 1;              // EPERM
+    public const int NoEntry = 2;                   // ENOENT
     public const int NoProcess = 3;                 // ESRCH
     public const int Interrupted = 4;               // EINTR
     public const int BadDescriptor = 9;             // EBADF

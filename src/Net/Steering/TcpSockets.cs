@@ -39,6 +39,12 @@ internal static class TcpSockets
             Collect(socket, NetlinkMessage.Inet, local, body => flows.Add(FlowIn(body)));
         Collect(socket, NetlinkMessage.Inet6, local, body => flows.Add(FlowIn(body)));
         ForwardedFlows.AddTo(flows, local);
+        var to = WireAddress.From(local);
+        DirectFlows.VisitOpen(flow =>
+        {
+            if (flow.Local == to)
+                flows.Add(new TcpFlow(0, flow.Client.ToIPAddress(), flow.ClientPort, local, flow.LocalPort, []) { IsDirect = true });
+        });
         return flows;
     }
 
@@ -51,6 +57,7 @@ internal static class TcpSockets
         Collect(socket, NetlinkMessage.Inet, null, body => Count(body, WireAddress.V4Size));
         Collect(socket, NetlinkMessage.Inet6, null, body => Count(body, WireAddress.V6Size));
         ForwardedFlows.CountInto(counts);
+        DirectFlows.VisitOpen(flow => counts[flow.Local] = counts.GetValueOrDefault(flow.Local) + 1);
         return counts;
 
         void Count(ReadOnlySpan<byte> body, int size)
@@ -66,6 +73,9 @@ internal static class TcpSockets
     /// </summary>
     public static void Abort(TcpFlow flow)
     {
+        // A directly routed connection has no state to abort here, and can continue through another node.
+        if (flow.IsDirect)
+            return;
         if (flow.IsTranslated)
         {
             TrackedConnections.DeleteEntries([(flow.Family, flow.Id)]);
@@ -145,4 +155,7 @@ internal sealed record TcpFlow(byte Family, IPAddress Client, int ClientPort, IP
 {
     /// <summary>True if the kernel forwards the connection to a server, so it has no socket.</summary>
     public bool IsTranslated { get; init; }
+
+    /// <summary>True for a <see cref="DirectFlow"/>, which has neither a family nor an ID.</summary>
+    public bool IsDirect { get; init; }
 }

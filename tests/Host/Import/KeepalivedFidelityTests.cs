@@ -99,9 +99,19 @@ public sealed class KeepalivedFidelityTests
     public void Notify_command_that_starts_haproxy_produces_a_warning() =>
         Assert.Contains("control haproxy", Assert.Single(ImportRun.Of(Instance("notify_master \"systemctl start haproxy\"")).Warnings));
 
-    [Fact]
-    public void Address_label_produces_a_warning() =>
-        Assert.Contains("label eth0:1", Assert.Single(ImportRun.Of(Instance("virtual_ipaddress { 10.0.10.8 label eth0:1 }")).Warnings));
+    [Theory]
+    [InlineData("", "eth0:1", true)]
+    [InlineData("", "web", false)]
+    [InlineData("", "eth0:longer-than-15", false)]
+    [InlineData("use_vmac", "eth0:1", false)]
+    [InlineData("use_vmac front", "front:1", true)]
+    public void Label_is_imported_if_it_names_the_interface_and_reported_otherwise(string line, string label, bool isImported)
+    {
+        var import = ImportRun.Of(Instance($"{line}\nvirtual_ipaddress {{ 10.0.10.8 label {label} }}"));
+
+        Assert.Equal(isImported ? [$"(10.0.10.8, {label})"] : [], Assert.Single(import.AssertValid().Vips).Labels.Select(one => $"{one}"));
+        Assert.Equal(!isImported, import.Warnings.Any(warning => warning.Contains($"label {label}", StringComparison.Ordinal)));
+    }
 
     [Fact]
     public void Address_on_another_interface_stays_with_its_instance()

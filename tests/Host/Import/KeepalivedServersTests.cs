@@ -138,8 +138,8 @@ public sealed class KeepalivedServersTests
     [InlineData("lb_algo rr\nlb_kind NAT", BalanceAlgorithm.RoundRobin, true)]
     [InlineData("lb_algo sh\nlb_kind NAT\nprotocol TCP", BalanceAlgorithm.Source, true)]
     [InlineData("lb_algo rr", BalanceAlgorithm.RoundRobin, true)]
-    [InlineData("lb_algo rr\nlb_kind DR", BalanceAlgorithm.RoundRobin, false)]
-    [InlineData("lb_algo rr\nlb_kind NAT\npersistence_timeout 50", BalanceAlgorithm.RoundRobin, false)]
+    [InlineData("lb_algo rr\nlb_kind TUN", BalanceAlgorithm.RoundRobin, false)]
+    [InlineData("lb_algo rr\nlb_kind NAT\npersistence_timeout 50", BalanceAlgorithm.RoundRobin, true)]
     [InlineData("lb_algo lc\nlb_kind NAT", BalanceAlgorithm.LeastConnections, false)]
     public void Nat_becomes_kernel_mode_if_all_other_settings_allow_it(string settings, BalanceAlgorithm balance, bool isKernel)
     {
@@ -153,11 +153,63 @@ public sealed class KeepalivedServersTests
             !isKernel, import.Warnings.Any(warning => warning.Contains("connections go through the proxy", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("persistence_timeout 50", 50)]
+    [InlineData("persistence_timeout\nprotocol UDP", 360)]
+    public void Persistence_becomes_a_stick_table_of_mode_kernel(string settings, int seconds)
+    {
+        var import = ImportRun.Of(keepalived: Service($"lb_algo rr\n{settings}\nreal_server 10.0.10.3 80 {{\n}}"));
+        var services = import.AssertValid();
+
+        Assert.NotNull(Assert.Single(services.Frontends).Kernel);
+        Assert.Equal(TimeSpan.FromSeconds(seconds), Assert.Single(services.Backends).Balancing.Stick?.Expire);
+        Assert.Contains("[changes behaviour] persistence_timeout", Assert.Single(import.Warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("lb_algo sh", BalanceAlgorithm.Source, "")]
+    [InlineData("lb_algo mh\nprotocol UDP", BalanceAlgorithm.Source, "")]
+    [InlineData("lb_algo wrr", BalanceAlgorithm.Random, "lb_algo wrr")]
+    [InlineData("", BalanceAlgorithm.Random, "lb_algo wlc")]
+    [InlineData("lb_algo rr\npersistence_timeout 50", BalanceAlgorithm.Source, "lb_algo rr, persistence_timeout 50")]
+    public void Direct_routing_becomes_kernel_mode_with_a_hash(string settings, BalanceAlgorithm balance, string warnings)
+    {
+        var import = ImportRun.Of(keepalived: Service($"lb_kind DR\n{settings}\nreal_server 10.0.10.3 8080 {{\n}}"));
+        var services = import.AssertValid();
+
+        Assert.True(Assert.Single(services.Frontends).Kernel is { IsDirect: true });
+        var backend = Assert.Single(services.Backends);
+        Assert.Equal((balance, "10.0.10.3:80"), (backend.Balance, Assert.Single(backend.Servers).Address));
+        Assert.Equal(warnings, string.Join(", ", import.Warnings.Select(warning => warning.Split("] ")[1].Split(": ")[0])));
+    }
+
+    [Theory]
+    [InlineData("lb_algo fo", "", "lb_algo fo")]
+    [InlineData("sorry_server 127.0.0.1 80", "", "a server on a node")]
+    [InlineData("", "unicast_src_ip 10.0.10.1\nunicast_peer { 10.0.10.3 }", "a server on a node")]
+    public void Direct_routing_that_mode_kernel_cannot_do_goes_through_the_proxy(string settings, string instance, string reason)
+    {
+        var import = ImportRun.Of(keepalived: Service($"lb_kind DR\n{settings}\nreal_server 10.0.10.3 80 {{\n}}")
+            + $"vrrp_instance a {{\ninterface eth0\nvirtual_router_id 5\nvirtual_ipaddress {{ 10.0.10.50 }}\n{instance}\n}}");
+
+        Assert.Null(Assert.Single(import.AssertValid().Frontends).Kernel);
+        Assert.Contains(import.Warnings, warning => warning.Contains(reason, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Direct_routing_for_a_group_gives_servers_one_of_its_ports()
+    {
+        var services = ImportRun.Of(keepalived: "virtual_server_group g {\n10.0.10.50 80\n10.0.10.50 443\n}\n"
+            + "virtual_server group g {\nlb_kind DR\nreal_server 10.0.10.3 0 {\n}\nreal_server 10.0.10.4 443 {\n}\n}").AssertValid();
+
+        Assert.Equal([80, 443], Assert.Single(services.Backends).Servers.Select(server => server.Port));
+    }
+
     [Fact]
     public void Udp_becomes_kernel_mode_with_warnings_for_unsupported_settings()
     {
         var import = ImportRun.Of(keepalived: Service("protocol UDP\nlb_algo lc\nreal_server 10.0.10.3 53 {\nuthreshold 10\n}")
-            + Service("lb_kind DR\nlb_algo rr\nprotocol UDP\npersistence_timeout 50\nreal_server 10.0.10.3 53 {\n}")
+            + Service("lb_kind TUN\nlb_algo rr\nprotocol UDP\npersistence_timeout 50\nreal_server 10.0.10.3 53 {\n}")
                 .Replace("10.50 80", "10.51 53", StringComparison.Ordinal)
             + Service("real_server 10.0.10.3 80 {\n}"));
         var services = import.AssertValid();
@@ -166,7 +218,7 @@ public sealed class KeepalivedServersTests
             ["10.0.10.50:80", "udp 10.0.10.50:80", "udp 10.0.10.51:53"],
             services.Frontends.SelectMany(frontend => frontend.Endpoints).Order());
         Assert.Equal(
-            [(BalanceAlgorithm.LeastConnections, false), (BalanceAlgorithm.RoundRobin, true), (BalanceAlgorithm.Source, false)],
+            [(BalanceAlgorithm.LeastConnections, false), (BalanceAlgorithm.RoundRobin, true), (BalanceAlgorithm.RoundRobin, false)],
             services.Backends.OrderBy(backend => backend.Name).Select(backend => (backend.Balance, backend.Balancing.SourceClient)));
         Assert.Equal(5, import.Warnings.Count());
     }

@@ -154,7 +154,7 @@ public sealed class KeepalivedSiteTests
 
     [Theory]
     [InlineData("", "leastconn", 900)]
-    [InlineData("lb_algo rr\nlb_kind DR", "roundrobin", 900)]
+    [InlineData("lb_algo rr\nlb_kind TUN", "roundrobin", 900)]
     [InlineData("lvs_sched fo", "first", 900)]
     [InlineData("lvs_timeouts", "leastconn", 7200)]
     public void Virtual_server_has_the_defaults_of_ipvs(string line, string balance, int idle)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Forwarding;
+using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy;
@@ -120,8 +121,7 @@ public sealed class ForwardScriptTests
                     ],
                     new[] { pool, pool with { Name = "two" } }.ToDictionary(each => each.Name));
                 Assert.True(library.TryRun(script.ToString(), out var refusal), refusal);
-                Assert.True(library.TryRun($"list counters table inet {ForwardScript.Table}", out var listing));
-                var counts = ForwardCounts.Parse(listing, script);
+                var counts = ForwardCounts.Parse(new NftObjects(library.QuerySocket).ReadCounters("inet", ForwardScript.Table), script);
                 Assert.Equal(10, counts.Count);
                 Assert.All(counts.Values, count => Assert.Equal(0, count));
             }

@@ -122,8 +122,10 @@ internal static class TrafficReader
         var acls = new AclReader(section);
         var http = HttpReader.Frontend(section, acls, section.Choice("mode", Modes) == FrontendMode.Http);
         var tls = BindTlsReader.Read(section.Sub("tls"), http is not null);
+        var isDirect = section.Flag("direct-routing");
         return frontend with
         {
+            Kernel = frontend.Kernel is { } kernel ? kernel with { IsDirect = isDirect } : null,
             Http = http,
             Tls = tls,
             AcceptProxy = section.Flag("accept-proxy"),

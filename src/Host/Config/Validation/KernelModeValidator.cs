@@ -25,10 +25,8 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
     private static readonly string[] BackendKeys =
     [
         "random-draws", "hash-balance-factor", "spill", "timeout-queue", "timeout-connect", "timeout-server", "timeout-tunnel", "retries",
-        "redispatch", "stick", "stick-table",
-        "tls", "abortonclose", "tcpka", "proto", "http-reuse", "http-server-close", "acls", "rules", "response-rules", "error-files",
-        "compression", "forwarded-for", "forwarded-proto",
-        "forwarded", "pool-purge-delay", "pool-max-conn", "cookie",
+        "redispatch", "tls", "abortonclose", "tcpka", "proto", "http-reuse", "http-server-close", "acls", "rules", "response-rules",
+        "error-files", "compression", "forwarded-for", "forwarded-proto", "forwarded", "pool-purge-delay", "pool-max-conn", "cookie",
     ];
 
     private static readonly string[] ServerKeys = ["maxconn", "send-proxy", "cookie"];
@@ -43,6 +41,8 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
             if (context.Services.Backends.FirstOrDefault(backend => backend.Name == frontend.Backend) is { } backend)
                 ValidateBackend(frontend, backend, $"ha.backends.{backend.Name}");
         }
+
+        new DirectRoutingValidator(context).Validate();
     }
 
     private void ValidateFrontend(FrontendSettings frontend, string path)
@@ -84,10 +84,24 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
             context.RejectIfSet($"{path}.{key}", rule);
         if (backend.Tls is not null && (isShared || !context.IsSetExplicitly($"{path}.tls")))
             context.Fail($"{path}.tls.enabled", "true", rule);
-        if (backend.Balancing.Stick is not null && (isShared || !context.IsSetExplicitly($"{path}.stick")))
-            context.Fail($"{path}.stick", context.TextOf($"{path}.stick"), $"{rule}; balance = source has a similar effect");
+        ValidateStick(frontend, backend, path, isShared);
         foreach (var server in backend.Servers)
             ValidateServer(frontend, backend, server, $"{path}.servers.{server.Name}", isShared, rule);
+    }
+
+    private void ValidateStick(FrontendSettings frontend, BackendSettings backend, string path, bool isShared)
+    {
+        if (backend.Balancing.Stick is null && !isShared)
+            context.RejectIfSet($"{path}.stick-table", "needs stick = \"on src\"");
+        if (backend.Balancing.Stick is { NeedsHttp: true })
+        {
+            context.Fail($"{path}.stick", context.TextOf($"{path}.stick"), $"must be \"on src\": frontend {frontend.Name} has mode kernel");
+        }
+        else if (backend.Balancing.Stick is not null && isShared)
+        {
+            context.Fail($"{path}.stick", context.TextOf($"{path}.stick"),
+                $"cannot be shared between the proxy and frontend {frontend.Name}, which has mode kernel; use two backends");
+        }
     }
 
     private void ValidateServer(

@@ -75,6 +75,7 @@ internal static class VipReader
         if (ProviderReader.Resolve(section, providers) is { } provider)
             vip = vip with { Provider = provider, IsSlowToMove = provider.Timings.IsSlow };
         vip = WithLink(section, vip);
+        vip = vip with { Labels = AddressLabels.Read(section, vip) };
         section.RejectUnknown();
         return vip;
     }

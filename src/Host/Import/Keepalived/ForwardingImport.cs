@@ -1,8 +1,11 @@
+using System.Collections.Immutable;
+using System.Net;
+
 namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>
-/// Decides whether a <c>virtual_server</c> becomes a frontend in mode kernel. It does with <c>protocol UDP</c>, which the proxy does not
-/// support, and with <c>lb_kind NAT</c>, the default, if mode kernel supports all its settings.
+/// Selects the mode for a <c>virtual_server</c>. <c>protocol UDP</c> always gets mode kernel, because the proxy does not support UDP.
+/// <c>lb_kind NAT</c>, the default, and <c>lb_kind DR</c> get mode kernel if it supports all their settings.
 /// </summary>
 internal sealed class ForwardingImport
 {
@@ -12,9 +15,10 @@ internal sealed class ForwardingImport
     private readonly Statement? _kind;
     private readonly string? _unsupportedSetting;
 
+    /// <param name="all">The top-level blocks of the file.</param>
     /// <param name="method">The virtual server's lb_algo.</param>
     /// <param name="balance">The equivalent balance algorithm of the proxy.</param>
-    public ForwardingImport(KeepalivedBlock server, string method, string balance)
+    public ForwardingImport(KeepalivedBlock server, ImmutableArray<KeepalivedBlock> all, string method, string balance)
     {
         (_server, _method, _balance) = (server, method, balance);
         _kind = server.Take("lb_kind") ?? server.Take("lvs_method");
@@ -24,21 +28,30 @@ internal sealed class ForwardingImport
             ? TimeSpan.FromMinutes(6)
             : server.Duration("persistence_timeout") is { Ticks: > 0 } timeout ? timeout : null;
         IsUdp = server.Value("protocol").Equals("UDP", StringComparison.OrdinalIgnoreCase);
-        _unsupportedSetting = !IsKernelBalance ? $"lb_algo {method}"
-            : Persistence is not null ? "persistence_timeout"
+        // Direct routing with least connections stays in the kernel: a hash changes the behaviour less than the proxy would.
+        _unsupportedSetting = !IsKernelBalance && !(IsDirectRequested && balance == "leastconn") ? $"lb_algo {method}"
             : server.Inner.Any(HasLimit) ? "uthreshold"
+            : IsDirectRequested && server.Inner.Any(inner => IsOnNode(inner, all)) ? "direct routing to a server on a node"
             : null;
-        IsKernel = IsUdp || (IsNat && _unsupportedSetting is null);
+        IsDirect = IsDirectRequested && _unsupportedSetting is null;
+        IsKernel = IsUdp || IsDirect || (IsNat && _unsupportedSetting is null);
     }
 
     public bool IsUdp { get; }
 
     public bool IsKernel { get; }
 
+    /// <summary>True if the frontend gets <c>direct-routing</c>.</summary>
+    public bool IsDirect { get; }
+
     /// <summary>How long a client stays with its server; null without persistence.</summary>
     public TimeSpan? Persistence { get; }
 
     public bool IsNat => _kind is null || _kind[1] == "NAT";
+
+    private bool IsDirectRequested => _kind?[1] == "DR";
+
+    private Statement Scheduler => (_server.Last("lb_algo") ?? _server.Last("lvs_sched") ?? _server).Head;
 
     // The algorithms that the configuration accepts for mode kernel.
     private bool IsKernelBalance => _balance is "roundrobin" or "random" or "source";
@@ -46,16 +59,23 @@ internal sealed class ForwardingImport
     /// <summary>Writes the backend's balance algorithm and source address setting for a frontend in mode kernel.</summary>
     public void Write(HoconBlock backend, ImportWarnings warnings)
     {
-        var persistence = Persistence is null ? null : _server.Last("persistence_timeout");
-        var balance = persistence is not null ? "source" : IsKernelBalance ? _balance : "roundrobin";
-        backend.Set("balance", balance);
-        if (persistence is not null)
+        if (Persistence is not null)
         {
-            warnings.Changed(persistence.Head, "imported as balance = source, which keeps a client on its server without a timeout.");
+            warnings.Changed(_server.Last("persistence_timeout")!.Head,
+                "the timeout runs from a client's last new connection, even while that is open. Raise stick-table.expire if connections "
+                + "last long. Nodes do not share the table, so clients can get another server when the VIP moves.");
         }
-        else if (!IsKernelBalance)
+
+        if (IsDirect)
         {
-            warnings.Changed((_server.Last("lb_algo") ?? _server.Last("lvs_sched") ?? _server).Head, $"lb_algo {_method}",
+            WriteDirect(backend, warnings);
+            return;
+        }
+
+        backend.Set("balance", IsKernelBalance ? _balance : "roundrobin");
+        if (!IsKernelBalance)
+        {
+            warnings.Changed(Scheduler, $"lb_algo {_method}",
                 "mode kernel does not support this scheduler. Imported as balance = roundrobin.");
         }
 
@@ -69,9 +89,32 @@ internal sealed class ForwardingImport
     }
 
     public void WarnAboutProxying(ImportWarnings warnings) => warnings.Changed(_kind ?? _server.Head, $"lb_kind {_kind?[1] ?? "NAT"}",
-        "connections go through the proxy, "
-        + (IsNat ? $"because mode kernel does not support {_unsupportedSetting}. " : "so servers must listen on their own addresses. ")
+        "connections go through the proxy"
+        + (IsNat || IsDirectRequested ? $", because mode kernel does not support {_unsupportedSetting}. " : ". ")
+        + (IsNat ? "" : "Servers must listen on their own addresses. ")
         + "Servers see the node's address unless you set source-client or send-proxy.");
+
+    private void WriteDirect(HoconBlock backend, ImportWarnings warnings)
+    {
+        var balance = _balance == "source" || Persistence is not null ? "source" : "random";
+        backend.Set("balance", balance);
+        if (_balance != "source")
+        {
+            warnings.Changed(Scheduler, $"lb_algo {_method}",
+                $"direct routing selects servers by a weighted hash, not by round robin or load. Imported as balance = {balance}.");
+        }
+
+        warnings.BuiltIn(_kind!, "with direct routing, servers must not run on the nodes, and a node remembers the server of an idle "
+            + "connection for 15 minutes, regardless of lvs_timeouts.");
+    }
+
+    /// <summary>True for a server with a loopback address, or with the source or peer address of a VRRP instance.</summary>
+    private static bool IsOnNode(KeepalivedBlock server, ImmutableArray<KeepalivedBlock> all) =>
+        server.Keyword is "real_server" or "sorry_server"
+        && ((IPAddress.TryParse(server.Head[1], out var address) && IPAddress.IsLoopback(address))
+            || all.Where(block => block.Keyword == "vrrp_instance").SelectMany(instance => instance.Inner).Any(line =>
+                (line.Keyword is "unicast_src_ip" or "mcast_src_ip" && line.Head[1] == server.Head[1])
+                || (line.Keyword == "unicast_peer" && line.Inner.Any(peer => peer.Keyword == server.Head[1]))));
 
     private static bool HasLimit(KeepalivedBlock inner) =>
         inner.Keyword == "real_server" && inner.Value("uthreshold") is { Length: > 0 } and not "0";

@@ -23,7 +23,7 @@ internal static class KeepalivedDifferences
         return kept.ToImmutable();
     }
 
-    /// <summary>A repeated setting usually overrides the earlier one, but of some settings keepalived keeps the first.</summary>
+    /// <summary>A repeated setting usually overrides the earlier one, but for some settings keepalived keeps the first value.</summary>
     public static ImmutableArray<KeepalivedBlock> WithoutIgnoredRepetitions(
         Statement head, ImmutableArray<KeepalivedBlock> contents, ImportWarnings warnings)
     {

@@ -68,7 +68,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     /// <summary>keepalived.conf(5), BOOL: a flag without a value is on.</summary>
     public static bool IsOn(Statement line) => line[1] is "" or "on" or "true" or "yes";
 
-    /// <summary>Keeps the account of programs that name none. A node's default account may not signal or start services.</summary>
+    /// <summary>Sets keepalived's default account for programs without a user. A node's default account cannot control services.</summary>
     public void WriteDefaultUser(HoconBlock block, Statement at)
     {
         if (_scriptUser is not null || block.Has("script-user"))

@@ -44,7 +44,8 @@ internal static class KeepalivedKeywords
         NeedsAction(Global, "net_namespace* ...", "use NetworkNamespacePath= in the systemd unit."),
         NeedsAction(Global, "smtp_helo_name *", "configure it in the local mail server."),
         NeedsAction(TopLevel, "static_*, track_group *", "move static addresses, routes and rules to the machine's network configuration."),
-        NeedsAction(AddressOptions, "label *", "the address has no label. Update scripts and monitors that look for it."),
+        NeedsAction(AddressOptions, "label *", "not imported: only an IPv4 address can have a label, of the form INTERFACE:NAME with up to "
+            + "15 characters. With use_vmac, INTERFACE is the virtual MAC interface. Set labels, or update scripts that use the label."),
         NeedsAction("vrrp_instance", "unicast_src_ip|mcast_src_ip *", "set ha.node.address to this address on this machine."),
         NeedsAction("vrrp_instance", "notify_deleted ...", "notify-stop runs when a VIP is removed from the configuration."),
         NeedsAction("virtual_server", "quorum_up|quorum_down ...", "use notify-up and notify-down of the backend."),

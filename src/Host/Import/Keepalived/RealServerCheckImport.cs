@@ -116,7 +116,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
             "HTTP_GET" or "SSL_GET" => (1, TimeSpan.FromSeconds(3)),
             _ => (1, TimeSpan.FromSeconds(1)),
         };
-        // keepalived's timeout applies to each step, that of HaActors to the whole check.
+        // keepalived's timeout applies to each step. The HaActors timeout applies to the whole check.
         var timeout = checker.Keyword == "MISC_CHECK"
             ? checker.Duration("misc_timeout") ?? loop
             : Duration(checker, "connect_timeout") ?? DefaultConnectTimeout;

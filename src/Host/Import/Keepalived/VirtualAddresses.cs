@@ -36,7 +36,7 @@ internal static class VirtualAddresses
         return [];
     }
 
-    /// <summary><c>192.0.2.1</c>, or <c>192.0.2.1-10</c> with both ends.</summary>
+    /// <summary>Expands <c>192.0.2.1</c> or the inclusive range <c>192.0.2.1-10</c>.</summary>
     private static ImmutableArray<IPAddress> ExpandRange(string text)
     {
         var parts = text.Split('-');

@@ -19,7 +19,7 @@ internal sealed class VirtualRouteImport
 
             warnings.NeedsAction(block.Head, "imported as notify programs that run ip as root. They do not run if the node crashes.");
 
-            // Words that ip does not know leave their line for the audit to report.
+            // A line with a word that ip does not support stays unconsumed, so the audit reports it.
             foreach (var (line, _) in block.Inner.Where(inner => !inner.Head.Words.Intersect(["or", "track_group", "inet", "inet6"]).Any()))
             {
                 var words = line.Consume().Words.Where(word => word != "no_track").Select(word => word == "gw" ? "via" : word);

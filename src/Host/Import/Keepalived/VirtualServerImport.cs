@@ -36,7 +36,8 @@ internal sealed class VirtualServerImport(
     private const string UnlimitedConnections = "1000000";
 
     private readonly string _method = MethodOf(server);
-    private readonly ForwardingImport _forwarding = new(server, MethodOf(server), Balances.GetValueOrDefault(MethodOf(server), ""));
+    private readonly ForwardingImport _forwarding = new(server, all, MethodOf(server), Balances.GetValueOrDefault(MethodOf(server), ""));
+    private ImmutableArray<int> _ports = [];
 
     private bool UsesBalanceFirst => !_forwarding.IsKernel && Balances.GetValueOrDefault(_method) == "first";
 
@@ -50,6 +51,7 @@ internal sealed class VirtualServerImport(
             return;
         }
 
+        _ports = [.. binds.Select(bind => IPEndPoint.Parse(bind).Port)];
         var name = head[1] == "group"
             ? $"vs-{new ImportNames().For(head[2])}"
             : $"vs-{string.Concat(head[1].Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-'))}-{head[2]}";
@@ -58,12 +60,20 @@ internal sealed class VirtualServerImport(
         var frontend = ha.Block("frontends").Block(name, head);
         frontend.SetList("bind", _forwarding.IsUdp ? binds.Select(bind => $"udp {bind}") : binds);
         frontend.Set("mode", _forwarding.IsKernel ? "kernel" : "tcp");
+        if (_forwarding.IsDirect)
+            frontend.Set("direct-routing", "true");
         frontend.Set("backend", name);
         var backend = ha.Block("backends").Block(name, head);
         if (_forwarding.IsKernel)
             _forwarding.Write(backend, warnings);
         else
             WriteProxySettings(frontend, backend);
+        if (_forwarding.Persistence is { } persistence)
+        {
+            backend.SetQuoted("stick", "on src");
+            backend.Block("stick-table").Set("expire", ImportDurations.Format(persistence));
+        }
+
         WriteServers(backend);
     }
 
@@ -73,12 +83,6 @@ internal sealed class VirtualServerImport(
         frontend.Set("timeout-client", idle);
         frontend.Set("timeout-server", idle);
         backend.Set("balance", Balances.GetValueOrDefault(_method, "leastconn"));
-        if (_forwarding.Persistence is { } persistence)
-        {
-            backend.SetQuoted("stick", "on src");
-            backend.Block("stick-table").Set("expire", ImportDurations.Format(persistence));
-        }
-
         _forwarding.WarnAboutProxying(warnings);
         if (!Balances.ContainsKey(_method))
             warnings.Changed(server.Head, $"lb_algo {_method}", "unknown scheduler. Imported as balance = leastconn.");
@@ -149,8 +153,8 @@ internal sealed class VirtualServerImport(
     }
 
     /// <summary>
-    /// A notify program that all servers share becomes the backend's. One that only some have gets a warning, because the backend would run
-    /// it for all.
+    /// A notify program that all servers share becomes the backend's. A program that only some servers have gets a warning, because the
+    /// backend would run it for all of them.
     /// </summary>
     private void WriteNotify(HoconBlock backend, KeepalivedBlock[] real)
     {
@@ -186,8 +190,16 @@ internal sealed class VirtualServerImport(
     private void WriteAddress(HoconBlock block, Statement head)
     {
         var keepsPort = head.Consume(3)[2] is "" or "0" || (!_forwarding.IsNat && server.Head[1] != "group");
+        var text = (keepsPort ? server.Head : head)[2];
+        if (_forwarding.IsDirect && server.Head[1] == "group" && !_ports.Any(own => $"{own}" == text))
+        {
+            if (!keepsPort)
+                warnings.NeedsAction(head, $"port {text}", $"not a port of the group. Imported as {_ports[0]}; verify the check's port.");
+            text = $"{_ports[0]}";
+        }
+
         block.SetQuoted(
-            "address", IPAddress.TryParse(head[1], out var address) && ushort.TryParse((keepsPort ? server.Head : head)[2], out var port)
+            "address", IPAddress.TryParse(head[1], out var address) && ushort.TryParse(text, out var port)
                 ? new IPEndPoint(address, port).ToString()
                 : head[1]);
     }

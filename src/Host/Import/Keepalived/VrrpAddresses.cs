@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Host.Config.Vips;
 
 namespace HaActors.Host.Import.Keepalived;
 
@@ -26,7 +27,7 @@ internal static class VrrpAddresses
                 addresses.Add(new HoconItem(prefix, head.Consume(1)));
         }
 
-        // keepalived rejects adverts that list other addresses than its own.
+        // keepalived rejects adverts whose address list differs from its own.
         if (instance.Last("virtual_ipaddress_excluded") is { } excluded
             && addresses.Any(address => excluded.Inner.Any(line => line.Head == address.At)
                 && address.Value.Contains(':') == addresses[0].Value.Contains(':')))
@@ -35,6 +36,27 @@ internal static class VrrpAddresses
         }
 
         return addresses.ToImmutable();
+    }
+
+    /// <summary>Writes the labels of a VIP's addresses. Labels that the configuration would reject stay unconsumed.</summary>
+    public static void WriteLabels(HoconBlock vip)
+    {
+        var link = vip.Value(vip.Has("virtual-mac") ? "virtual-mac-interface" : "interface").Trim('"');
+        if (link.Length == 0)
+            link = $"vrrp.{vip.Value("id")}";
+        var labels = new List<HoconItem>();
+        foreach (var address in vip.Items("addresses").Where(address => !address.Value.Contains(':')))
+        {
+            var line = address.At!;
+            if (line.Words.SkipWhile(word => word != "label").ElementAtOrDefault(1) is { } label
+                && AddressLabels.IsWellFormed(label) && AddressLabels.BelongsTo(label, link))
+            {
+                labels.Add(new HoconItem($"{address.Value.Split('/')[0]} {line.TakeOption("label")}", line));
+            }
+        }
+
+        if (labels.Count > 0)
+            vip.SetList("labels", labels);
     }
 
     /// <summary>In keepalived, an address without a prefix length is a host address.</summary>

@@ -39,6 +39,7 @@ internal sealed class VrrpInstanceImport(
         VrrpPeers.Write(vip, instance, warnings);
         foreach (var inner in instance.Inner)
             inner.Head.Consume(WriteSetting(vip, inner, isVersion3));
+        VrrpAddresses.WriteLabels(vip);
         new VrrpNotifyImport(instance, group?.NotifiedWith(instance), global, warnings).Write(vip, mail);
         group?.WriteTogether(vip);
         foreach (var (index, other) in byLink.Where(link => link.Key.Length > 0).Index())
@@ -56,6 +57,7 @@ internal sealed class VrrpInstanceImport(
         vip.CopyTo(other, "id", "protocol", "advert-interval", "password", "accept", "together");
         other.SetQuoted("interface", addresses.Key);
         other.SetList("addresses", addresses);
+        VrrpAddresses.WriteLabels(other);
         warnings.Changed(addresses.First().At!, $"dev {addresses.Key}",
             $"these addresses are advertised on {addresses.Key}. Check that id {vip.Value("id")} is free there, "
             + "and migrate all nodes together.");

@@ -23,7 +23,7 @@ internal static partial class FilterListing
     /// <summary>Reads the rules of the calling thread's network namespace. Blocks.</summary>
     public static string Read() => Run("nft", "--stateless", "--terse", "list", "ruleset") + ReadLegacy("ip") + ReadLegacy("ip6");
 
-    /// <summary>Translates what <see cref="PacketFilter"/> understands of iptables-save's output. Other matches stay as they are.</summary>
+    /// <summary>Translates iptables-save output to nft syntax. Matches that <see cref="PacketFilter"/> ignores are copied.</summary>
     public static string FromIptables(string family, string saved)
     {
         var lines = saved.Split('\n').Select(line => line.Split(' ', 3)).ToArray();

@@ -7,8 +7,8 @@ using HaActors.Net.Proxy;
 namespace HaActors.Net.Forwarding.Diagnosis;
 
 /// <summary>
-/// Inspects the packet filter and the bridges for what keeps a frontend of mode kernel from reaching its servers. Health checks cannot
-/// find that, because they leave through the output hook and are not translated.
+/// Finds the packet filter rules, bridges and routes that prevent a frontend in mode kernel from reaching its servers. Health checks cannot
+/// detect them, because checks leave through the output hook and are not forwarded.
 /// </summary>
 public static class ForwardingInspection
 {
@@ -28,6 +28,13 @@ public static class ForwardingInspection
             PacketFilter? filter = null;
             foreach (var frontend in frontends.Where(frontend => frontend.Kernel is not null))
             {
+                if (frontend.Kernel!.IsDirect)
+                {
+                    if (FindRemoteServer(serversOf(frontend.Backend), topology) is { } cause)
+                        causes[frontend.Name] = cause;
+                    continue;
+                }
+
                 filter ??= new PacketFilter(FilterListing.Read());
                 var paths = PathsOf(frontend, serversOf(frontend.Backend), topology).ToList();
                 var found = paths.DistinctBy(path => (path.IsV4, path.Output, path.Port, string.Join(' ', path.Inputs)))
@@ -48,9 +55,19 @@ public static class ForwardingInspection
     private static IEnumerable<PacketPath> PathsOf(FrontendSettings frontend, IEnumerable<ServerSettings> servers, Topology topology) =>
         from bind in frontend.Binds.Concat(frontend.Kernel!.UdpBinds).Select(bind => bind.Address).Distinct()
         from server in servers.Take(MaxServers)
-        let address = (server as PoolServer)?.Endpoint.Address ?? (IPAddress.TryParse(server.Host, out var literal) ? literal : null)
+        let address = GetAddress(server)
         where address is null || address.AddressFamily == bind.AddressFamily
         select topology.PathOf(bind, address, server.Port);
+
+    /// <summary>Returns null if the server's name has not been resolved.</summary>
+    private static IPAddress? GetAddress(ServerSettings server) =>
+        (server as PoolServer)?.Endpoint.Address ?? (IPAddress.TryParse(server.Host, out var literal) ? literal : null);
+
+    private static string? FindRemoteServer(IEnumerable<ServerSettings> servers, Topology topology) =>
+        servers.Take(MaxServers).FirstOrDefault(server => GetAddress(server) is { } address && !topology.IsNeighbour(address)) is { } remote
+            ? $"direct routing cannot use server {remote.Name}, because {GetAddress(remote)} is not another machine in a directly "
+                + "connected network. Correct its address or the route to it, or use NAT."
+            : null;
 
     private static string? FilterCause(PacketFilter filter, PacketPath path)
     {

@@ -8,12 +8,12 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Net.Forwarding.Diagnosis;
 
 /// <summary>
-/// Reports the frontends of mode kernel that the machine blocks, in the node's status and log. One thread calls it. Each inspection runs
-/// on a short-lived thread, which inherits the caller's network namespace, so that a large rule set delays no change of servers.
+/// Reports the frontends in mode kernel that the machine blocks, in the node's status and log. Not thread-safe. Each inspection runs
+/// on a short-lived thread, which inherits the caller's network namespace, so that a large rule set does not delay server changes.
 /// </summary>
 internal sealed partial class ForwardingMonitor(NodeProblems problems, ILogger logger)
 {
-    /// <summary>The kind of its problems. Their subject is the frontend.</summary>
+    /// <summary>The kind of the reported problems. Their subject is the frontend's name.</summary>
     public const string Kind = "forwarding";
 
     // Inspections take at most 1% of the time.

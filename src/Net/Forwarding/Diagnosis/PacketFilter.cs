@@ -109,7 +109,7 @@ internal sealed partial class PacketFilter
     [GeneratedRegex(@"^\t\ttype \w+ hook (\w+) .*policy (\w+);")]
     private static partial Regex Hook();
 
-    /// <summary>Statements that neither restrict a rule nor decide anything.</summary>
+    /// <summary>Statements that are neither a match nor a verdict.</summary>
     [GeneratedRegex("""\bcomment "[^"]*"|(?<!\S)counter(?!\S)|(?<!\S)log( prefix "[^"]*")?( level \w+)?(?!\S)""")]
     private static partial Regex Noise();
 

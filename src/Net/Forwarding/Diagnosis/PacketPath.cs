@@ -2,7 +2,7 @@ using System.Net;
 
 namespace HaActors.Net.Forwarding.Diagnosis;
 
-/// <summary>The way that the first packet of a translated connection takes through this machine.</summary>
+/// <summary>The path that the first packet of a translated connection takes through this machine.</summary>
 /// <param name="Inputs">The interfaces on which clients arrive.</param>
 /// <param name="Port">The server's port.</param>
 internal sealed record PacketPath(bool IsV4, IReadOnlySet<string> Inputs, int Port)

@@ -1,15 +1,14 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
-using System.Text.RegularExpressions;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 
 namespace HaActors.Net.Forwarding.Diagnosis;
 
-/// <summary>How far the first packets of a frontend's connections have come, as totals.</summary>
+/// <summary>The number of a frontend's new connections that reached each stage of forwarding.</summary>
 /// <param name="Untracked">Exempted from connection tracking, and therefore from NAT.</param>
-/// <param name="Translated">Given a server's address.</param>
+/// <param name="Translated">Translated to a server's address.</param>
 /// <param name="Routed">Arrived at the forward or input hook.</param>
 /// <param name="Passed">Accepted by every chain of that hook.</param>
 internal readonly record struct PathTotals(long Untracked, long Translated, long Routed, long Passed)
@@ -23,16 +22,16 @@ internal readonly record struct PathTotals(long Untracked, long Translated, long
 
 /// <summary>
 /// Counts new connections before routing, before the machine's packet filter and after it. The differences show where connections are
-/// lost, whichever program has set the filter up. Packets of established connections leave each chain at its first rule. One thread.
+/// lost, regardless of which program manages the filter. Established connections leave each chain at its first rule. Not thread-safe.
 /// </summary>
-internal sealed partial class PathCounters
+internal sealed class PathCounters
 {
     private const string Table = $"inet {ForwardScript.Table}";
 
     private ImmutableArray<string> _frontends = [];
     private ImmutableDictionary<string, PathTotals> _beforeLoad = ImmutableDictionary<string, PathTotals>.Empty;
 
-    /// <summary>By frontend, across replacements of the table.</summary>
+    /// <summary>The totals of each frontend. They survive replacements of the table.</summary>
     public ImmutableDictionary<string, PathTotals> Totals { get; private set; } = ImmutableDictionary<string, PathTotals>.Empty;
 
     /// <summary>True if the last reading shows IPv4 connections between two interfaces that belong to no frontend.</summary>
@@ -66,7 +65,7 @@ internal sealed partial class PathCounters
             Hook(hook, 2_000_000_000, "passed");
         }
 
-        // Packets that leave where they came in are strays, such as those for a VIP that has just moved.
+        // Ignore packets that leave through their input interface, such as those for a VIP that has just moved.
         text.Append($"add rule {Table} passed_forward ct state new meta nfproto ipv4 fib daddr . iif oif missing counter name other\n");
         return text.ToString();
 
@@ -85,10 +84,8 @@ internal sealed partial class PathCounters
 
     public void Read(Nft nft)
     {
-        if (!nft.TryRun($"list counters table {Table}", out var listing) || Counter().Matches(listing) is not { Count: > 0 } counters)
+        if (nft.ReadCounters("inet", ForwardScript.Table) is not { } packets)
             return;
-        var packets = counters.ToDictionary(
-            counter => counter.Groups[1].Value, counter => long.Parse(counter.Groups[2].Value, CultureInfo.InvariantCulture));
         HasOtherTraffic = Of("other") > 0;
         Totals = _frontends.Index().ToImmutableDictionary(
             entry => entry.Item,
@@ -97,7 +94,4 @@ internal sealed partial class PathCounters
 
         long Of(string counter) => packets.GetValueOrDefault(counter);
     }
-
-    [GeneratedRegex(@"counter (\w+) \{\s+packets (\d+)")]
-    private static partial Regex Counter();
 }

@@ -37,7 +37,7 @@ internal sealed class PathHealth
         if (finding != _finding)
             (_finding, _atFinding) = (finding, totals);
 
-        // Traffic overrules the inspection, which has to guess where clients arrive.
+        // Passing traffic takes precedence over the inspection, which can only guess the clients' interface.
         var since = totals - _atFinding;
         if (finding is not null && (since.Passed == 0 || since.Passed < since.Translated * 0.9))
             return finding;

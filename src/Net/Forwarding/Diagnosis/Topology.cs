@@ -47,7 +47,7 @@ internal sealed partial class Topology : IDisposable
     public static bool IsGuestNetwork(string name) => GuestNetwork().IsMatch(name);
 
     /// <summary>The path from the clients of a bind address to a server.</summary>
-    /// <param name="server">Null: its name is not resolved.</param>
+    /// <param name="server">Null if the server's name has not been resolved.</param>
     public PacketPath PathOf(IPAddress bind, IPAddress? server, int port)
     {
         var path = new PacketPath(bind.AddressFamily == AddressFamily.InterNetwork, InputsOf(bind), port);
@@ -78,10 +78,13 @@ internal sealed partial class Topology : IDisposable
             candidates = ports;
         return candidates.Count > 0 && candidates.All(port => !port.IsHairpin && LeadsToClients(port)) ? candidates[0].Name : null;
 
-        // The port of a VM or container leads to that guest alone.
+        // The port of a VM or container leads only to that guest.
         bool LeadsToClients(Device port) => ports.Count == 1 || port.Kind is not ("veth" or "tun")
             || learned.Where(entry => entry.Device == port.Index).DistinctBy(entry => entry.Mac).Count() > 1;
     }
+
+    /// <summary>True if the address belongs to another machine that is reached without a gateway.</summary>
+    public bool IsNeighbour(IPAddress address) => RouteTo(address) is var (device, hop) && device.Name != "lo" && hop.Equals(address);
 
     public void Dispose() => _socket.Dispose();
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 
@@ -25,6 +26,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
     private const uint Tentative = 0x40;        // IFA_F_TENTATIVE, also with IFA_F_DADFAILED
     private const uint NoPrefixRoute = 0x200;   // IFA_F_NOPREFIXROUTE
     private const byte HostLength = 32;
+    private const int LabelSize = 16;           // IFNAMSIZ, linux/if.h: includes the final NUL
 
     private readonly NetlinkSocket _socket = new();
     private readonly byte[] _out = new byte[BatchSize * MaxMessageLength];
@@ -128,10 +130,20 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
             ReadOnlySpan<uint> flags = [FlagsOf(address)];
             if (flags[0] != 0)
                 end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaFlags, MemoryMarshal.AsBytes(flags));
+            if (address.Label is { } label)
+                end = AppendLabel(message, end, label);
         }
 
         NetlinkMessage.End(message, end);
         return end;
+    }
+
+    private static int AppendLabel(Span<byte> message, int position, string label)
+    {
+        Span<byte> text = stackalloc byte[LabelSize];
+        _ = Ascii.FromUtf16(label, text[..^1], out var length);
+        text[length] = 0;
+        return NetlinkMessage.Append(message, position, NetlinkMessage.IfaLabel, text[..(length + 1)]);
     }
 
     private static int Begin(Span<byte> message, ushort type, ushort messageFlags, in InterfaceAddress address, byte prefixLength)

@@ -34,6 +34,7 @@ internal static class NetlinkMessage
     public const ushort MacvlanMode = 1;    // IFLA_MACVLAN_MODE
     public const ushort IfaAddress = 1;     // IFA_ADDRESS
     public const ushort IfaLocal = 2;       // IFA_LOCAL
+    public const ushort IfaLabel = 3;       // IFA_LABEL
     public const ushort IfaCacheInfo = 6;   // IFA_CACHEINFO
 
     public const ushort IfaFlags = 8;       // IFA_FLAGS

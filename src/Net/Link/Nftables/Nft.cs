@@ -16,6 +16,7 @@ internal sealed class Nft(bool owns = true) : IDisposable
 
     private readonly bool _isPermitted = (Capabilities.Effective & Capabilities.NetAdmin) != 0;
     private NftLibrary? _library;
+    private NftObjects? _objects;
     private bool _owns;
 
     /// <summary>True if other programs cannot remove the tables.</summary>
@@ -26,6 +27,9 @@ internal sealed class Nft(bool owns = true) : IDisposable
 
     /// <summary>The text to append to "add table FAMILY NAME" for an owned table.</summary>
     public string Flags => OwnsTables ? " { flags owner; }" : "";
+
+    /// <summary>Reads the kernel's objects. Available once a script has been run.</summary>
+    public NftObjects Objects => _objects ??= new NftObjects(_library!.QuerySocket);
 
     /// <summary>Runs a script as one kernel transaction. May take a few milliseconds.</summary>
     /// <param name="output">The output of nft, including errors.</param>
@@ -40,14 +44,29 @@ internal sealed class Nft(bool owns = true) : IDisposable
     /// <returns>The error message, also if the table does not exist, or null on success.</returns>
     public string? DeleteTable(string family, string table) => Run($"delete table {family} {table}");
 
-    /// <summary>Whether there is such a table.</summary>
-    public bool HasTable(string family, string table) =>
-        TryRun($"list tables {family}", out var listing) && listing.Split('\n').Contains($"table {family} {table}");
+    /// <summary>True if the table exists. False if it does not, or if the query fails.</summary>
+    public bool HasTable(string family, string table) => Query(objects => objects.HasTable(family, table));
+
+    /// <summary>The packet counts of a table's named counters; null if there are none, or if they cannot be read.</summary>
+    public Dictionary<string, long>? ReadCounters(string family, string table) =>
+        Query(objects => objects.ReadCounters(family, table)) is { Count: > 0 } counters ? counters : null;
 
     /// <summary>The first line of nft's output, for use in a message.</summary>
     public static string FirstLine(string output) => output.Trim().Split('\n')[0];
 
     public void Dispose() => _library?.Dispose();
+
+    private T? Query<T>(Func<NftObjects, T> query)
+    {
+        try
+        {
+            return TryOpen(out _) ? query(Objects) : default;
+        }
+        catch (LinuxException)
+        {
+            return default;
+        }
+    }
 
     private bool TryOpen(out string error)
     {

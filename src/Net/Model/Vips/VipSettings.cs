@@ -78,6 +78,9 @@ public sealed record VipSettings(
     /// <summary>The password that authenticates adverts; null for VRRP version 3, which has no authentication.</summary>
     public Password? Password { get; init; }
 
+    /// <summary>The labels of some IPv4 addresses (keepalived's label): <c>INTERFACE:NAME</c>, up to 15 characters.</summary>
+    public ImmutableArray<(IPAddress Address, string Label)> Labels { get; init; } = [];
+
     /// <summary>Names of the tracks that it depends on.</summary>
     public ImmutableArray<string> Track { get; init; } = [];
 
@@ -160,4 +163,7 @@ public sealed record VipSettings(
     /// automatically.
     /// </summary>
     public bool MovesConnections => DrainTimeout > TimeSpan.Zero && Spread == VipSpread.None;
+
+    /// <summary>The label of one of the addresses, or null.</summary>
+    public string? LabelOf(IPAddress address) => Labels.FirstOrDefault(entry => entry.Address.Equals(address)).Label;
 }

@@ -27,10 +27,11 @@ internal sealed unsafe partial class NftLibrary : IDisposable
             // The library terminates the process if it cannot open a socket, or gets one above 1023, the limit of select(2). This probe
             // gets about the same descriptor number as the library will. The library keeps its socket, so create this object before clients
             // connect.
-            using (var next = new NetlinkSocket(protocol: NetlinkSocket.Netfilter))
+            QuerySocket = new NetlinkSocket(protocol: NetlinkSocket.Netfilter);
+            if (QuerySocket.Fd > MaxDescriptor)
             {
-                if (next.Fd > MaxDescriptor)
-                    throw new LinuxException("nft_ctx_new", Errno.TooManyFiles);
+                QuerySocket.Dispose();
+                throw new LinuxException("nft_ctx_new", Errno.TooManyFiles);
             }
 
             var others = Sockets().ToHashSet();
@@ -44,6 +45,9 @@ internal sealed unsafe partial class NftLibrary : IDisposable
 
     /// <summary>The socket descriptor, or negative if unknown. The tables exist as long as any process has it open.</summary>
     public int Descriptor { get; }
+
+    /// <summary>A second socket, for queries that bypass the library.</summary>
+    public NetlinkSocket QuerySocket { get; }
 
     /// <summary>Whether the library is installed.</summary>
     public static bool IsInstalled { get; } = NativeLibrary.TryLoad(Library, out _);
@@ -71,6 +75,7 @@ internal sealed unsafe partial class NftLibrary : IDisposable
             if (_context != 0)
                 nft_ctx_free(_context);
             _context = 0;
+            QuerySocket.Dispose();
         }
     }
 

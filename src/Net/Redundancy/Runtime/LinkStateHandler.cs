@@ -131,7 +131,7 @@ internal sealed class LinkStateHandler(
             if (vips.BySlot[slot] is not { State.State: VipState.Master, HasAddresses: true } machine || !Holds(machine, notice))
                 continue;
             // Leave restoring the address to the next renewal. Restoring it immediately would make "ip addr flush" fail after ten attempts.
-            if (renewal.IsWithinLifetime)
+            if (!machine.RelabelledAddresses.Remove(notice.Removed) && renewal.IsWithinLifetime)
                 background.ReportAddressRemoved(machine, notice.Removed);
         }
     }

@@ -93,6 +93,9 @@ internal sealed class VipMachine
     /// <summary>The interface index of the virtual MAC link; 0 if it does not exist.</summary>
     public int VirtualLink { get; set; }
 
+    /// <summary>The addresses that were removed and added again to change their label, until the removal notice arrives.</summary>
+    public List<WireAddress> RelabelledAddresses { get; } = [];
+
     /// <summary>Whether that link should be up. Thread-safe.</summary>
     public bool WantsLink
     {
@@ -250,6 +253,7 @@ internal sealed class VipMachine
             new InterfaceAddress(isOwnLink ? VirtualLink : Link.Index, WireAddress.From(prefix.Address), (byte)prefix.Length)
             {
                 IsOnOwnLink = isOwnLink,
+                Label = Vip.LabelOf(prefix.Address),
             })];
     }
 }

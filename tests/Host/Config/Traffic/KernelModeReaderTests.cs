@@ -45,7 +45,12 @@ public sealed class KernelModeReaderTests
         "ha.backends.app.balance",
         "must be roundrobin, random or source: frontend www has mode kernel")]
     [InlineData("ha.backend-defaults.balance = leastconn", "ha.backend-defaults.balance", "must be roundrobin, random or source")]
-    [InlineData("ha.backends.app.stick = \"on src\"", "ha.backends.app.stick", "is not supported")]
+    [InlineData(
+        "ha.backends.app.stick = \"on src\"\nha.frontends.raw { bind = \"*:81\", backend = app }",
+        "ha.backends.app.stick",
+        "cannot be shared between the proxy and frontend www")]
+    [InlineData("ha.backends.app { stick = \"on cook(id)\", stick-table.type = string }", "ha.backends.app.stick", "\"on src\"")]
+    [InlineData("ha.backends.app.stick-table.expire = 5m", "ha.backends.app.stick-table", "needs stick")]
     [InlineData("ha.backends.app.tls.enabled = true", "ha.backends.app.tls", "is not supported")]
     [InlineData("ha.backends.app.timeout-server = 5m", "ha.backends.app.timeout-server", "is not supported")]
     [InlineData("ha.backends.app.servers.s1.maxconn = 5", "ha.backends.app.servers.s1.maxconn", "is not supported")]

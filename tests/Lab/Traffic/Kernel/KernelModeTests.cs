@@ -137,6 +137,39 @@ public sealed class KernelModeTests
         }
     }
 
+    [SkippableFact]
+    public void Sticky_client_keeps_its_server_after_a_reload()
+    {
+        Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
+        using var hosts =
+            LabFixture.Hosts((Node, $"{Address}/24"), (Client, $"{ClientAddress}/24"), ("s1", "10.77.0.21/24"), ("s2", "10.77.0.22/24"));
+        Programs.Serve("s1", "s1", $"10.77.0.21:{ServerPort}");
+        Programs.Serve("s2", "s2", $"10.77.0.22:{ServerPort}");
+        using var node = new LabNode(Node, Address, Programs.Folder);
+        Programs.Start($$"""
+            ha {
+              cluster { name = lab, seeds = ["{{Address}}:4053"] }
+              frontends.www { mode = kernel, bind = ["{{Address}}:{{Port}}"], backend = app }
+              backends.app { stick = "on src", check { inter = 200ms, timeout = 10s }, servers.s2.address = "10.77.0.22:{{ServerPort}}" }
+            }
+
+            """, node);
+        Until(() => FetchServerName(Client) == "s2", "the only server responds");
+
+        // The new bind makes the reload replace the actors. Without the table, round robin would select s1 first.
+        node.WriteConfig(Programs.SharedConfig, $$"""
+            ha.frontends.www.bind = ["{{Address}}:{{Port}}", "{{Address}}:81"]
+            ha.backends.app.servers.s1 { address = "10.77.0.21:{{ServerPort}}", init-state = down }
+            """);
+        var (status, output, error) = node.Pbm("config", "reload");
+        Assert.True(status == 0, $"{output}{error}");
+        Until(
+            () => Programs.RunIn(Node, "nft", "list", "ruleset").Output.Contains("to 10.77.0.21", StringComparison.Ordinal),
+            "the rules have the new server");
+
+        Assert.All(Enumerable.Range(0, 4), _ => Assert.Equal("s2", FetchServerName(Client)));
+    }
+
     /// <summary>Completes the request and returns the socket error, or null if a response arrived.</summary>
     private static SocketError? CompleteAndGetError(LongConnection connection)
     {

@@ -26,6 +26,18 @@ public sealed class NetlinkAddressTableTests
         Assert.Equal(0, table.Remove(vip));
     });
 
+    [SkippableFact]
+    public Task Labelled_address_is_added_and_removed() => Run(() =>
+    {
+        using var table = new NetlinkAddressTable();
+        var address = new InterfaceAddress(InterfaceInfo.Find("eth0")!.Index, WireAddress.From(IPAddress.Parse("10.77.0.101")), 24);
+
+        Assert.Equal(0, table.Add([address with { Label = "eth0:0123456789" }]));
+        Assert.Contains(" 10.77.0.101/32 ", Ip("-o addr show label eth0:0123456789"), StringComparison.Ordinal);
+        Assert.Equal(0, table.Remove([address]));
+        Assert.DoesNotContain("10.77.0.101", Ip("-o addr show"), StringComparison.Ordinal);
+    });
+
     /// <summary>As after <c>ip addr flush</c>: the VIP is back before the node's own address.</summary>
     [SkippableTheory]
     [InlineData("", "10.77.0.1", true)]                                      // in the subnet of both

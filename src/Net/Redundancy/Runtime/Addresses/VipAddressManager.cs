@@ -38,9 +38,14 @@ internal sealed class VipAddressManager(IAddressTable table, VipTable vips, IBac
         }
     }
 
-    /// <summary>Removes addresses that are no longer part of the VIP.</summary>
-    public void RemoveObsolete(InterfaceAddress[] previous, VipMachine machine) =>
-        table.Remove(previous.Except(machine.Floating).ToArray());
+    /// <summary>Removes addresses that are no longer part of the VIP or have a new label, which Linux cannot change in place.</summary>
+    public void RemoveObsolete(InterfaceAddress[] previous, VipMachine machine)
+    {
+        var obsolete = previous.Except(machine.Floating).ToArray();
+        if (machine.HasAddresses)
+            machine.RelabelledAddresses.AddRange(obsolete.Select(address => address.Address).Where(machine.Has));
+        _ = table.Remove(obsolete);
+    }
 
     /// <summary>Renews the lifetime of every address held as Master.</summary>
     /// <returns>False if any renewal failed.</returns>

@@ -1,0 +1,167 @@
+using System.Collections.Immutable;
+using HaActors.Net.Forwarding.Diagnosis;
+using HaActors.Net.Link.Nftables;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Net.Proxy;
+using HaActors.Net.Steering;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Forwarding;
+
+/// <summary>The frontends with direct routing and their active tables (<see cref="DirectScript"/>). Used by one thread.</summary>
+internal sealed class DirectRouting(Nft nft)
+{
+    private readonly SortedDictionary<string, FrontendSettings> _open = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _frontends = [];
+    private readonly HashSet<(string Backend, string Server)> _servers = [];
+    private readonly HashSet<DirectTarget> _finished = [];      // no longer serving, and without connections
+
+    public ImmutableArray<FrontendSettings> OpenFrontends => [.. _open.Values];
+
+    /// <summary>The names of all frontends that have had rules.</summary>
+    public IReadOnlyCollection<string> Frontends => _frontends;
+
+    /// <summary>All servers that have had rules.</summary>
+    public IReadOnlyCollection<(string Backend, string Server)> Servers => _servers;
+
+    /// <summary>The scripts of the tables in the kernel.</summary>
+    public ImmutableArray<DirectScript> Active { get; private set; } = [];
+
+    /// <summary>The usable servers that the last <see cref="Prepare"/> left out, because packets cannot reach them directly.</summary>
+    public ImmutableArray<(string Backend, PoolServer Server)> Excluded { get; private set; } = [];
+
+    public void Open(FrontendSettings frontend) => _open[frontend.Name] = frontend;
+
+    /// <returns>True if the frontend was open.</returns>
+    public bool Close(string frontend) => _open.Remove(frontend);
+
+    public bool IsOpen(string frontend) => _open.ContainsKey(frontend);
+
+    public bool Uses(string backend) => _open.Values.Any(frontend => frontend.Backend == backend);
+
+    /// <summary>Builds the scripts for the current state. They keep the servers and binds of connections that may still be open.</summary>
+    /// <exception cref="LinuxException">The routes cannot be read.</exception>
+    public ImmutableArray<DirectScript> Prepare(IReadOnlyDictionary<string, ServerPool> pools)
+    {
+        Excluded = FindExcluded(pools);
+        if (_open.Count == 0 && Active.IsEmpty)
+            return [];
+        var neighbours = pools.Values.Where(pool => Uses(pool.Name)).ToDictionary(
+            pool => pool.Name,
+            pool => pool with
+            {
+                Servers = RemoveExcluded(pool.Name, pool.Servers),
+                BoundOnly = RemoveExcluded(pool.Name, pool.BoundOnly),
+            });
+        return
+        [
+            .. from family in DirectFlows.Families
+               let active = Active.FirstOrDefault(script => script.Family == family)
+               let former = (active?.Routes ?? []).Where(route => route.Match.Protocol == "tcp" && !_finished.Contains(route.Target))
+               let script = new DirectScript(nft.Flags, family, OpenFrontends, neighbours, former)
+               where active is not null || !script.IsEmpty
+               select script,
+        ];
+
+        ImmutableArray<PoolServer> RemoveExcluded(string backend, ImmutableArray<PoolServer> servers) =>
+            servers.RemoveAll(server => Excluded.Contains((backend, server)));
+    }
+
+    /// <summary>Call when the scripts have been loaded, or with none when the tables have been removed.</summary>
+    public void OnLoaded(ImmutableArray<DirectScript> scripts)
+    {
+        Active = scripts;
+        _finished.Clear();
+        _frontends.UnionWith(_open.Keys);
+        _servers.UnionWith(scripts.SelectMany(script => script.Targets).Select(target => (target.Backend, target.Server)));
+    }
+
+    /// <summary>True if a route has appeared for an excluded server, for example because its interface has come up.</summary>
+    public bool HasNewNeighbour(IReadOnlyDictionary<string, ServerPool> pools)
+    {
+        try
+        {
+            return !Excluded.IsEmpty && !FindExcluded(pools).SequenceEqual(Excluded);
+        }
+        catch (LinuxException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Counts the open TCP connections to local addresses, and records the targets that the next script can omit.</summary>
+    /// <exception cref="LinuxException">A set cannot be read.</exception>
+    public List<(DirectTarget Target, long Sessions)> Poll(IReadOnlySet<WireAddress> localAddresses)
+    {
+        var counts = new List<(DirectTarget, long)>();
+        foreach (var (script, target) in ListTargets())
+        {
+            var (all, here) = (0, 0);
+            DirectFlows.Visit(nft.Objects, script.Family, target.OpenSet, flow =>
+            {
+                all++;
+                here += localAddresses.Contains(flow.Local) ? 1 : 0;
+            });
+            counts.Add((target, here));
+            if (all == 0 && !script.Serving.Contains(target) && CountFlows(script, target.ClosingSet) == 0)
+                _finished.Add(target);
+        }
+
+        return counts;
+    }
+
+    /// <summary>
+    /// Forgets the matching flows, so their next packets go to another server, which resets TCP connections. A server that the hash selects
+    /// is skipped, because it would get most of its flows back.
+    /// </summary>
+    /// <returns>The number of flows that were open.</returns>
+    /// <exception cref="LinuxException">A set cannot be read.</exception>
+    public int Kill(SessionFilter filter)
+    {
+        var ended = 0;
+        foreach (var (script, target) in ListTargets())
+        {
+            if (script.Hashed.Contains(target) || (filter.Frontend ?? target.Frontend) != target.Frontend
+                || (filter.Backend ?? target.Backend) != target.Backend || (filter.Server ?? target.Server) != target.Server)
+            {
+                continue;
+            }
+
+            string[] sets = script.Serving.Contains(target) ? [target.OpenSet, target.UdpSet] : [target.OpenSet];
+            var count = sets.Sum(set => CountFlows(script, set));
+            var commands = sets.Append(target.ClosingSet).Select(set => $"flush set {script.Family} {DirectFlows.Table} {set}\n");
+            if (nft.TryRun(string.Concat(commands), out _))
+                ended += count;
+        }
+
+        return ended;
+    }
+
+    private IEnumerable<(DirectScript Script, DirectTarget Target)> ListTargets() =>
+        Active.SelectMany(script => script.Targets.Select(target => (script, target)));
+
+    private int CountFlows(DirectScript script, string set)
+    {
+        var count = 0;
+        DirectFlows.Visit(nft.Objects, script.Family, set, _ => count++);
+        return count;
+    }
+
+    // Validation checks neither routes nor the servers that are found at run time.
+    private ImmutableArray<(string Backend, PoolServer Server)> FindExcluded(IReadOnlyDictionary<string, ServerPool> pools)
+    {
+        if (_open.Count == 0)
+            return [];
+        using var topology = new Topology();
+        return
+        [
+            .. from pool in pools.Values
+               let users = _open.Values.Where(frontend => frontend.Backend == pool.Name).ToArray()
+               where users.Length > 0
+               from server in pool.Servers.Concat(pool.BoundOnly)
+               where !topology.IsNeighbour(server.Endpoint.Address) || !users.Any(frontend => frontend.HasPort(server.Endpoint.Port))
+               select (pool.Name, server),
+        ];
+    }
+}

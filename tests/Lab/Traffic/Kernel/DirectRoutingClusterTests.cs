@@ -1,0 +1,114 @@
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Lab.Network;
+using static HaActors.Lab.Tests.Traffic.Kernel.DirectRoutingSite;
+
+namespace HaActors.Lab.Tests.Traffic.Kernel;
+
+/// <summary>Tests direct routing through two nodes, with checks, reloads, moves and failures.</summary>
+[Collection(LabCollection.Name)]
+public sealed class DirectRoutingClusterTests
+{
+    private const int CheckPort = 81;
+
+    [SkippableFact]
+    public void Connections_survive_a_reload_a_move_a_stop_and_a_crash()
+    {
+        using var site = new DirectRoutingSite();
+        var checks = new[] { OpenCheckListener(site, 1), OpenCheckListener(site, 2) };
+        using var a = new LabNode("a", "10.77.0.11", Programs.Folder);
+        using var b = new LabNode("b", "10.77.0.12", Programs.Folder);
+        Programs.Start($$"""
+            ha {
+              cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053"] }
+              node.shutdown-timeout = 1s
+              vips.web { id = 51, addresses = ["{{site.Vip}}/24"], labels = ["{{site.Vip}} eth0:1"] }
+              frontends.www { mode = kernel, direct-routing = true, bind = ["{{site.Bind}}"], backend = app }
+              backends.app {
+                balance = random
+                check { inter = 200ms, timeout = 10s, port = {{CheckPort}} }
+                servers { s1.address = "10.77.0.21:80", s2.address = "10.77.0.22:80" }
+              }
+            }
+
+            """, a, b);
+        AwaitServersUp(a, b);
+        Move(a, b);
+        var held = Enumerable.Range(0, 8).Select(i => site.ConnectTo($"s{1 + (i % 2)}")).ToArray();
+        Until(() => a.Show("lb").All(row => row["sessions"] == "4"), "the connections are shown");
+
+        Assert.Contains($"{site.Vip}/32", Run("a", "ip addr show label eth0:1"), StringComparison.Ordinal);
+        a.WriteConfig(Programs.SharedConfig, $"ha.vips.web.labels = [\"{site.Vip} eth0:2\"]");
+        RunCommand(a, "config", "reload");
+        Until(() => Run("a", "ip addr show label eth0:2").Contains($"{site.Vip}/32", StringComparison.Ordinal), "the label changes");
+        a.WriteConfig(Programs.SharedConfig);
+        RunCommand(a, "config", "reload");
+        Assert.DoesNotContain("by another program", File.ReadAllText(a.Log), StringComparison.Ordinal);
+        Assert.All(held, connection => connection.Exchange());
+
+        // The hash no longer selects s1, so only the previous owner knows where its connections go.
+        RunCommand(a, "lb", "set-server", "-backend", "app", "-server", "s1", "-state", "drain");
+        AwaitOnly("s2");
+        Move(b, a);
+        AwaitOnly("s2");
+        Assert.All(held, connection => connection.Exchange());
+        RunCommand(a, "lb", "set-server", "-backend", "app", "-server", "s1", "-state", "ready");
+        Until(() => ProbeServer() == "s1", "s1 gets new connections again");
+
+        Assert.Equal(0, a.Stop());
+        Assert.All(held, connection => connection.Exchange());
+        Assert.Equal("", Run("a", "nft list tables").Trim());
+
+        a.Start();
+        AwaitServersUp(a, b);
+        b.Kill();
+        Until(() => Holds(a), "a takes over");
+        Assert.All(held, connection => connection.Exchange());
+
+        checks[0].Dispose();
+        AwaitOnly("s2");
+        Assert.All(held, connection => connection.Exchange());
+
+        void Move(LabNode to, LabNode from)
+        {
+            Until(() => to.Pbm("vip", "move", "-vip", "web", "-node", to.Name).Status == 0, "the move is accepted");
+            Until(() => Holds(to) && !Holds(from), $"{to.Name} has the VIP");
+        }
+
+        bool Holds(LabNode node) => LabNetwork.Addresses(node.Name).Contains($"{site.Vip}");
+
+        void AwaitOnly(string server) =>
+            Until(() => Enumerable.Range(0, 30).All(_ => ProbeServer() == server), $"only {server} gets new connections");
+
+        string ProbeServer()
+        {
+            var connection = site.Connect();
+            connection.Close();
+            return connection.Server;
+        }
+    }
+
+    /// <summary>The backlog holds the checks of several minutes, so nothing has to accept them.</summary>
+    private static Socket OpenCheckListener(DirectRoutingSite site, int server)
+    {
+        var listener = site.Open($"s{server}", SocketType.Stream);
+        listener.Bind(new IPEndPoint(site.Address(20 + server), CheckPort));
+        listener.Listen();
+        return listener;
+    }
+
+    private static void AwaitServersUp(params LabNode[] nodes) => Until(
+        () => nodes.All(node => node.Show("lb").Count(row => row["state"] == "up") == 2
+            && Run(node.Name, "nft list ruleset") is var rules
+            && rules.Contains("dup to 10.77.0.21", StringComparison.Ordinal)
+            && rules.Contains("dup to 10.77.0.22", StringComparison.Ordinal)),
+        "all nodes use both servers");
+
+    private static void RunCommand(LabNode node, params string[] command)
+    {
+        var (status, output, error) = node.Pbm(command);
+        Assert.True(status == 0, $"{output}{error}");
+    }
+
+    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, TimeSpan.FromSeconds(60), what);
+}

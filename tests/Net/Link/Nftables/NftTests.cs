@@ -1,0 +1,42 @@
+using HaActors.Net.Link.Nftables;
+using HaActors.Net.Native.Network;
+
+namespace HaActors.Net.Tests.Link.Nftables;
+
+/// <summary>Tests the queries that bypass libnftables.</summary>
+public sealed class NftTests
+{
+    [SkippableTheory]
+    [InlineData("inet", "ip")]
+    [InlineData("ip", "ip6")]
+    [InlineData("ip6", "arp")]
+    [InlineData("arp", "netdev")]
+    [InlineData("netdev", "inet")]
+    public Task Table_is_found_only_by_its_own_family_and_name(string family, string otherFamily) => Run(nft =>
+    {
+        Assert.Null(nft.Run($"add table {family} first\nadd table {family} second"));
+
+        Assert.True(nft.HasTable(family, "first") && nft.HasTable(family, "second"));
+        Assert.False(nft.HasTable(otherFamily, "first") || nft.HasTable(family, "firs"));
+        Assert.Null(nft.DeleteTable(family, "first"));
+        Assert.False(nft.HasTable(family, "first"));
+    });
+
+    [SkippableFact]
+    public Task Counters_of_one_table_are_read_even_if_the_reply_needs_several_datagrams() => Run(nft =>
+    {
+        var expected = Enumerable.Range(0, 600).ToDictionary(i => $"c{i}", i => (long)i << 32);
+        var counters = expected.Select(counter => $"add counter inet own {counter.Key} packets {counter.Value} bytes 1\n");
+        Assert.Null(nft.Run($"add table inet other\nadd counter inet other foreign\nadd table inet own\n{string.Concat(counters)}"));
+
+        Assert.Equal(expected, nft.ReadCounters("inet", "own"));
+        Assert.Null(nft.ReadCounters("inet", "missing"));
+    });
+
+    private static Task Run(Action<Nft> test) => TestNetworkNamespace.Run(() =>
+    {
+        Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");
+        using var nft = new Nft();
+        test(nft);
+    });
+}
